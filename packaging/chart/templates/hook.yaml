@@ -21,9 +21,8 @@ fi
 {{ end }}{{ end -}}
 {{ if not .Values.forceRollout -}}
 if [ -e /secrets/ca.key ]; then
-  # An image of release 0.3.0 lacks this command, and exits with 2.
   bell kubernetes check-rollout {{ $name }} {{ include "bellwether.podTemplate" . | sha256sum }} \
-    --node {{ include "bellwether.nodesHost" . }}:7401 --timeout 10s || (($? == 2))
+    --node {{ include "bellwether.nodesHost" . }}:7401 --timeout 10s
 fi
 {{ end -}}
 if ((current > 0 && current != {{ .Values.replicas }})); then

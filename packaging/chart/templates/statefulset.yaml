@@ -75,11 +75,8 @@
             - |
               [ "$HOSTNAME" = {{ .pod }} ] || exit 0
               host={{ .pod }}.{{ include "bellwether.nodesHost" $ }}
-              # An image of release 0.3.0 lacks these options.
-              if bell recover --help | grep -q -e --wait; then
-                set -- --wait 2m --advertise-http "$host:7401" --advertise-peer "$host:7501"
-              fi
-              bell recover --force --dir /data --cluster {{ .cluster }} "$@"
+              bell recover --force --dir /data --cluster {{ .cluster }} --wait 2m \
+                --advertise-http "$host:7401" --advertise-peer "$host:7501"
           env:
             - name: POD_NAMESPACE
               valueFrom:
@@ -144,7 +141,7 @@
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
         {{- with .Values.extraContainers }}{{ toYaml . | nindent 8 }}{{ end }}
       volumes:
-        # The JVM writes there, and older images unpack native code there.
+        # The JVM writes there.
         - name: tmp
           emptyDir: {}
         - name: config

@@ -1,7 +1,6 @@
 package org.bellwether.server.rules;
 
 import java.util.List;
-import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Read;
@@ -12,7 +11,6 @@ import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.storage.RowStorage;
-import org.jspecify.annotations.Nullable;
 
 /// Replaces the class of the same name when the recorder is compiled with commit 26c71001.
 final class ProgramParts {
@@ -32,17 +30,6 @@ final class ProgramParts {
 
     static Payload decode(byte[] payload) {
         return Payload.decode(payload);
-    }
-
-    /// Returns the names that calls have in the log.
-    static List<String> callNames() {
-        return Stream.of(RedisCommand.values()).map(RedisCommand::name).toList();
-    }
-
-    /// Returns the name that a call has in the log; null if the step is no call.
-    static @Nullable String callName(Step step) {
-        if (step instanceof Command.Call(var call)) return call.command().name();
-        return step instanceof Read.Query query ? query.call().command().name() : null;
     }
 
     /// Returns a call as a write, or as a read with this time and this seed.

@@ -15,8 +15,7 @@ let Queue;
 let Redelivery;
 
 /**
- * @typedef {{queues: !Array<!Queue>, step_ms: number, omitted: (number|undefined), redelivery: (!Redelivery|undefined),
- *     needs_upgrade: (boolean|undefined)}}
+ * @typedef {{queues: !Array<!Queue>, step_ms: number, omitted: (number|undefined), redelivery: (!Redelivery|undefined)}}
  */
 let Report;
 
@@ -77,8 +76,7 @@ export function Queues() {
       ${atRisk.length > 0 && html`<p>A node failure can lose jobs of ${counted(atRisk.length, 'busy queue')}.
         ${atRisk.some(queue => !queue.covered) && html` To protect them, ${report.redelivery && report.redelivery.auto ?
           html`add them to <code>redeliver-prefixes</code>` : html`run <code>bell config redeliver-auto yes</code>`}.`}
-        ${report.needs_upgrade ? html` First finish the upgrade with <code>bell upgrade</code>.` :
-          atRisk.some(queue => queue.covered) && ' Redelivery cannot keep a pop that also writes another key or exceeds a limit.'}</p>`}
+        ${atRisk.some(queue => queue.covered) && ' Redelivery cannot keep a pop that also writes another key or exceeds a limit.'}</p>`}
       ${report && html`
         <${Table} columns=${COLUMNS} rows=${report.queues.map(queue => cellsOf(queue, report.step_ms))}
           empty="A queue appears here when a worker takes from it." />

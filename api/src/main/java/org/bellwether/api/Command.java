@@ -345,52 +345,32 @@ public sealed interface Command extends StoreRequest
         }
     }
 
-    /// Performs a command of Redis, such as one for hashes or lists. [StoreCall] defines the response.
-    sealed interface AnyCall extends Plain {
-        /// Returns the command with its arguments.
-        StoreCall storeCall();
-
-        @Override
-        default List<Bytes> keys() {
-            return storeCall().keys();
-        }
-
-        @Override
-        default long bytes() {
-            return storeCall().bytes();
-        }
-
-        @Override
-        default @Nullable Refusal check(Limits limits) {
-            return storeCall().check(limits);
-        }
-
-        @Override
-        default boolean onlyRemoves() {
-            return storeCall().signature().onlyRemoves();
-        }
-    }
-
-    /// The call of a command that may write.
-    record DefinedCall(StoreCall storeCall) implements AnyCall {
+    /// Performs a command of Redis that may write, such as one for hashes or lists. [StoreCall]
+    /// defines the response.
+    record DefinedCall(StoreCall storeCall) implements Plain {
         public DefinedCall {
             if (!storeCall.signature().writes())
                 throw new IllegalArgumentException(storeCall.signature().name() + " is a read");
         }
-    }
 
-    /// A [DefinedCall] of a command from the enum.
-    ///
-    /// @deprecated see [RedisCommand]
-    @Deprecated
-    record Call(RedisCall call) implements AnyCall {
-        public Call {
-            var _ = new DefinedCall(call.storeCall());
+        @Override
+        public List<Bytes> keys() {
+            return storeCall.keys();
         }
 
         @Override
-        public StoreCall storeCall() {
-            return call.storeCall();
+        public long bytes() {
+            return storeCall.bytes();
+        }
+
+        @Override
+        public @Nullable Refusal check(Limits limits) {
+            return storeCall.check(limits);
+        }
+
+        @Override
+        public boolean onlyRemoves() {
+            return storeCall.signature().onlyRemoves();
         }
     }
 
@@ -508,8 +488,8 @@ public sealed interface Command extends StoreRequest
 
         private static int argumentsOf(Step step) {
             return switch (step) {
-                case AnyCall any -> any.storeCall().arguments().size();
-                case Read.AnyQuery query -> query.storeCall().arguments().size();
+                case DefinedCall any -> any.storeCall().arguments().size();
+                case Read.DefinedQuery query -> query.storeCall().arguments().size();
                 case InDatabase it -> argumentsOf(it.command());
                 case Read.InDatabase it -> argumentsOf(it.read());
                 case Plain _, Read.Plain _ -> 0;
@@ -648,29 +628,6 @@ public sealed interface Command extends StoreRequest
                     ? null
                     : new Refusal.OverLimit("users and certificates", length,
                             Limits.SECURITY_BYTES_MAX, "bytes");
-        }
-    }
-
-    /// Replaces the scripts in the cluster's membership. Redis clients use those until the first
-    /// [ScriptEdit]. The response is [Result.Done]. Another change in the meantime is a [Refusal.Conflict].
-    ///
-    /// @param next made from the current scripts by [ScriptRecord#next]
-    record SetScripts(ScriptRecord next) implements Change {
-        public SetScripts {
-            Objects.requireNonNull(next, "next");
-        }
-
-        @Override
-        public long bytes() {
-            return next.content().length();
-        }
-
-        @Override
-        public @Nullable Refusal check(Limits limits) {
-            return bytes() <= Limits.SCRIPTS_BYTES_MAX
-                    ? null
-                    : new Refusal.OverLimit("scripts and functions", bytes(),
-                            Limits.SCRIPTS_BYTES_MAX, "bytes");
         }
     }
 }

@@ -44,24 +44,17 @@ public interface Draft {
         return Revision.NONE;
     }
 
+    /// Returns the time of the script's entry, from which its expiry times count, in milliseconds
+    /// since 1970; 0 for a read, which has no entry.
+    default long entryMillis() {
+        return 0;
+    }
+
     /// Reports the memory that the script holds beside its changes. The store ends the run if the
     /// node lacks it.
     ///
     /// @param moreBytes that the script is about to need for a moment
     default void holdMemory(long bytes, long moreBytes) {}
-
-    /// Replaced by [#holdMemory].
-    default long heldBytes() {
-        return 0;
-    }
-
-    /// Replaced by [#holdMemory].
-    default long storedHeapBytes() {
-        return 0;
-    }
-
-    /// Replaced by [#holdMemory].
-    default void limitStepMemory(long bytes) {}
 
     /// Runs a task that uses what belongs to the event loop. If the script runs on another thread,
     /// the loop waits meanwhile. The task must be short, and must not use this draft.

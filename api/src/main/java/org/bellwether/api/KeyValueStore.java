@@ -89,16 +89,6 @@ public interface KeyValueStore {
         return Wait.ENDED;
     }
 
-    /// Performs a blocking command from the enum. A store implements the other `await`.
-    ///
-    /// @deprecated see [RedisCommand]
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // The annotation would need a library.
-    default Wait await(BlockingCall call, Consistency consistency,
-            Consumer<? super Outcome> reply) {
-        return await(call.waitingCall(), consistency, reply);
-    }
-
     /// Announces that single reads of these keys follow at once, in this order, which this node answers from its own
     /// data. This is only a hint for performance.
     void expect(List<Bytes> keys);
@@ -193,31 +183,15 @@ public interface KeyValueStore {
     /// Returns the limits for requests.
     Limits limits();
 
-    /// Returns the limits that writes are checked against at this moment. They rise with version 5
-    /// of the cluster's rules, and then follow the memory of the smallest member; see
-    /// [Limits#forHeapOf].
+    /// Returns the limits that writes are checked against at this moment. They follow the memory of
+    /// the smallest member; see [Limits#forHeapOf].
     default Limits writeLimits() {
         return limits();
-    }
-
-    /// Whether version 5 of the cluster's rules is in effect, as far as this node knows. The leader
-    /// then executes each write once, and its scripts can run long, list keys and publish.
-    default boolean executesOnLeader() {
-        return writeLimits().batchCommandsMax() > limits().batchCommandsMax();
     }
 
     /// Returns for how long this node has seen no progress of a quorum; see [PatientCaller].
     default long stalledNanos() {
         return Long.MAX_VALUE;
-    }
-
-    /// Returns 0.
-    ///
-    /// @deprecated see [#stalledNanos]
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // The annotation would need a library.
-    default long writeDelayNanos() {
-        return 0;
     }
 
     /// Returns the cluster's settings, as far as this node has applied them. A [SettingsEdit] changes

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// @param inboxBytesMax          the same, in bytes
 /// @param pendingReadsMax        reads that wait for their read index
 /// @param forwardsMax            writes that were forwarded to the leader and are not answered yet
-/// @param forwardHopsMax         how often one write may be forwarded
 /// @param entryBytesMax          payload of one log entry; a larger batch is split into several entries
 /// @param uncommittedBytesMax    entries that the leader has appended and that are not committed yet
 /// @param windowBytesMax         committed entries kept in memory for followers that are slightly behind. Objects that live
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// @param membersMax             nodes in a cluster
 public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, int batchBytesMax,
         int timeoutMillisMax, int inboxCommandsMax, int inboxBytesMax, int pendingReadsMax,
-        int forwardsMax, int forwardHopsMax, int entryBytesMax, int uncommittedBytesMax,
+        int forwardsMax, int entryBytesMax, int uncommittedBytesMax,
         int windowBytesMax, int appendBytesMax, int appendsInFlightMax, int frameBytesMax,
         int peerBufferBytesMax, int httpPipelineMax, int httpConnectionsMax,
         int httpHeaderBytesMax, int membersMax) {
@@ -285,7 +284,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
 
     public static final Limits DEFAULT = new Limits(8 * KIB, MIB, 16_384, 2 * MIB,
             60_000, 16_384, 8 * MIB, 65_536,
-            16_384, 2, 4 * MIB, 16 * MIB,
+            16_384, 4 * MIB, 16 * MIB,
             8 * MIB, MIB / 2, 32, 16 * MIB,
             64 * MIB, 128, 10_000,
             24 * KIB, 64);
@@ -317,7 +316,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
                 Integer.MAX_VALUE);
         return new Limits(keyBytesMax, valueBytesMax, batchCommandsMax, batchBytesMax,
                 timeoutMillisMax, queueBytesMax / QUEUED_COMMAND_BYTES, queueBytesMax,
-                pendingReadsMax, forwardsMax, forwardHopsMax, entryBytesMax, uncommittedBytesMax,
+                pendingReadsMax, forwardsMax, entryBytesMax, uncommittedBytesMax,
                 windowBytesMax, appendBytesMax, appendsInFlightMax, frameBytesMax,
                 peerBufferBytesMax, httpPipelineMax, httpConnectionsMax, httpHeaderBytesMax,
                 membersMax);
@@ -363,7 +362,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
         int frameBytes = entryBytes + appendBytesMax + 64 * KIB;
         return new Limits(keyBytesMax, Math.min(valueBytes, writeBytes - keyBytesMax),
                 parts, writeBytes, timeoutMillisMax, inboxCommandsMax, inboxBytesMax,
-                pendingReadsMax, forwardsMax, forwardHopsMax, entryBytes, 2 * entryBytes,
+                pendingReadsMax, forwardsMax, entryBytes, 2 * entryBytes,
                 windowBytesMax, appendBytesMax, appendsInFlightMax, frameBytes, 2 * frameBytes,
                 httpPipelineMax, httpConnectionsMax, httpHeaderBytesMax, membersMax);
     }

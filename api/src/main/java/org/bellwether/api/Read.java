@@ -141,60 +141,33 @@ public sealed interface Read extends StoreRequest
     }
 
     /// Performs a command of Redis that only reads. [StoreCall] defines the response.
-    sealed interface AnyQuery extends Plain {
-        /// Returns the command with its arguments.
-        StoreCall storeCall();
-
-        /// Returns [KeyValueStore#clusterMillis], for durations in the reply.
-        long nowMillis();
-
-        /// Returns the seed for commands that choose elements at random.
-        long seed();
-
-        @Override
-        default List<Bytes> keys() {
-            return storeCall().keys();
-        }
-
-        @Override
-        default long bytes() {
-            return storeCall().bytes();
-        }
-
-        @Override
-        default @Nullable Refusal check(Limits limits) {
-            return storeCall().check(limits);
-        }
-
-        @Override
-        default int valuesMax() {
-            return 1;
-        }
-    }
-
-    /// The call of a command that only reads.
     ///
     /// @param nowMillis for durations in the reply; 0 for the time of the last write
     /// @param seed      for commands that choose elements at random
-    record DefinedQuery(StoreCall storeCall, long nowMillis, long seed) implements AnyQuery {
+    record DefinedQuery(StoreCall storeCall, long nowMillis, long seed) implements Plain {
         public DefinedQuery {
             if (storeCall.signature().writes())
                 throw new IllegalArgumentException(storeCall.signature().name() + " is a write");
         }
-    }
 
-    /// A [DefinedQuery] of a command from the enum.
-    ///
-    /// @deprecated see [RedisCommand]
-    @Deprecated
-    record Query(RedisCall call, long nowMillis, long seed) implements AnyQuery {
-        public Query {
-            var _ = new DefinedQuery(call.storeCall(), nowMillis, seed);
+        @Override
+        public List<Bytes> keys() {
+            return storeCall.keys();
         }
 
         @Override
-        public StoreCall storeCall() {
-            return call.storeCall();
+        public long bytes() {
+            return storeCall.bytes();
+        }
+
+        @Override
+        public @Nullable Refusal check(Limits limits) {
+            return storeCall.check(limits);
+        }
+
+        @Override
+        public int valuesMax() {
+            return 1;
         }
     }
 

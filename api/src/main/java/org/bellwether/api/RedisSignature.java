@@ -31,9 +31,6 @@ public interface RedisSignature {
     /// Returns how the command waits for data.
     WaitForm waitForm();
 
-    /// Returns the first version of the cluster's rules that knows these arguments.
-    int firstVersion(List<Bytes> arguments);
-
     /// Returns the keys among the arguments. If their number is invalid, the command fails before
     /// it uses a key.
     List<Bytes> keys(List<Bytes> arguments);

@@ -16,11 +16,6 @@ public record ScriptRecord(long version, Bytes content) {
         Objects.requireNonNull(content, "content");
     }
 
-    /// Returns the record that replaces this one.
-    public ScriptRecord next(Bytes newContent) {
-        return new ScriptRecord(version + 1, newContent);
-    }
-
     @Override
     public String toString() {
         return "ScriptRecord[version=" + version + ", " + content.length() + " bytes]";

@@ -13,66 +13,66 @@ import org.jspecify.annotations.Nullable;
 /// The comments of the constants are also the text of `docs/reference/settings.md`.
 public enum Setting {
     /// Maximum number of entries in each node's `ACL LOG`.
-    ACLLOG_MAX_LEN(5, Effect.AT_ONCE, "128", text -> number(text, 0, 10_000)),
+    ACLLOG_MAX_LEN(Effect.AT_ONCE, "128", text -> number(text, 0, 10_000)),
     /// Whether a user with access to all keys may run `CONFIG GET`,
     /// `CONFIG SET notify-keyspace-events`, `SLOWLOG GET`, `SLOWLOG LEN` and `SCRIPT FLUSH`:
     /// `yes` or `no`.
-    ALLOW_APP_CONFIG(7, Effect.AT_COMMIT, "no", Setting::yesOrNo),
+    ALLOW_APP_CONFIG(Effect.AT_COMMIT, "no", Setting::yesOrNo),
     /// Whether a user with write access to all keys may run `FLUSHDB`: `yes` or `no`. A node with
     /// `--resp-flush` always allows it.
-    ALLOW_FLUSHDB(7, Effect.AT_COMMIT, "no", Setting::yesOrNo),
+    ALLOW_FLUSHDB(Effect.AT_COMMIT, "no", Setting::yesOrNo),
     /// Whether the password of `bell redis-server` may run `CONFIG SET` for the settings that
     /// `redis.conf` may set: `yes` or `no`. A cluster that this command creates has `yes`.
-    ALLOW_REDIS_CONF(9, Effect.AT_COMMIT, "no", Setting::yesOrNo),
+    ALLOW_REDIS_CONF(Effect.AT_COMMIT, "no", Setting::yesOrNo),
     /// Whether changes are recorded for watches and for reads at past revisions: `on`, `off`, or
     /// `auto` to record only the keys that a request needs.
-    HISTORY(5, Effect.AT_ONCE, "auto", text -> oneOf(List.of("auto", "on", "off"), text)),
+    HISTORY(Effect.AT_ONCE, "auto", text -> oneOf(List.of("auto", "on", "off"), text)),
     /// Key prefixes whose changes may be recorded, separated by spaces; empty for all keys.
-    HISTORY_PREFIXES(5, Effect.AT_ONCE, "", PrefixList::normalize),
+    HISTORY_PREFIXES(Effect.AT_ONCE, "", PrefixList::normalize),
     /// Retention of recorded changes, in seconds.
-    HISTORY_SECONDS(5, Effect.AT_ONCE, "300", text -> number(text, 1, Integer.MAX_VALUE)),
+    HISTORY_SECONDS(Effect.AT_ONCE, "300", text -> number(text, 1, Integer.MAX_VALUE)),
     /// Size limit for the history of one prefix, in bytes or like `64mb`. All histories together
     /// may use four times as much.
-    HISTORY_SIZE(5, Effect.AT_ONCE, "67108864",
+    HISTORY_SIZE(Effect.AT_ONCE, "67108864",
             text -> number(size(text), 1 << 20, Long.MAX_VALUE)),
     /// Commands that take at least this many milliseconds appear in `LATENCY LATEST`; 0 disables
     /// it.
-    LATENCY_MONITOR_THRESHOLD(5, Effect.AT_ONCE, "0", text -> number(text, 0, Integer.MAX_VALUE)),
+    LATENCY_MONITOR_THRESHOLD(Effect.AT_ONCE, "0", text -> number(text, 0, Integer.MAX_VALUE)),
     /// Size limit for the stored data, in bytes or like `2gb`; 0 for no limit. To limit a node's
     /// RAM, use its option `--memory-limit`.
-    MAXMEMORY(5, Effect.AT_COMMIT, "0", Setting::size),
+    MAXMEMORY(Effect.AT_COMMIT, "0", Setting::size),
     /// Numbers of the databases whose keys may be evicted; empty for all databases.
-    MAXMEMORY_DATABASES(5, Effect.AT_COMMIT, "", Setting::databases),
+    MAXMEMORY_DATABASES(Effect.AT_COMMIT, "", Setting::databases),
     /// Eviction policy when `maxmemory` is reached: one of [#POLICIES].
-    MAXMEMORY_POLICY(5, Effect.AT_COMMIT, "noeviction", Setting::policy),
+    MAXMEMORY_POLICY(Effect.AT_COMMIT, "noeviction", Setting::policy),
     /// Key prefixes that may be evicted, separated by spaces; empty for all keys.
-    MAXMEMORY_PREFIXES(5, Effect.AT_COMMIT, "", PrefixList::normalize),
+    MAXMEMORY_PREFIXES(Effect.AT_COMMIT, "", PrefixList::normalize),
     /// Sample size for eviction, 1 to 64. Larger samples are more accurate, and use more CPU.
-    MAXMEMORY_SAMPLES(5, Effect.AT_COMMIT, "5", text -> number(text, 1, 64)),
+    MAXMEMORY_SAMPLES(Effect.AT_COMMIT, "5", text -> number(text, 1, 64)),
     /// Keyspace notifications to publish, with the same letters as in Redis; empty for none.
-    NOTIFY_KEYSPACE_EVENTS(5, Effect.AT_ONCE, "", Setting::eventClasses),
+    NOTIFY_KEYSPACE_EVENTS(Effect.AT_ONCE, "", Setting::eventClasses),
     /// The oldest server that must load the snapshots sent to `redis-cli --rdb` and to Redis
     /// replicas: one of [#RDB_FORMATS]. With the default, `redis-cli --rdb` gets `redis-7.4` if hash
     /// fields have TTLs.
-    RDB_FORMAT(5, Effect.AT_ONCE, "redis-7.0", Setting::rdbFormat),
+    RDB_FORMAT(Effect.AT_ONCE, "redis-7.0", Setting::rdbFormat),
     /// Whether pops from all lists and sorted sets are redelivered if a node fails, also if they
     /// hold no jobs: `yes` or `no`.
-    REDELIVER_ALL(7, Effect.AT_COMMIT, "no", Setting::yesOrNo),
+    REDELIVER_ALL(Effect.AT_COMMIT, "no", Setting::yesOrNo),
     /// Whether the jobs of known libraries, and blocking pops from lists, are redelivered if a node
     /// fails: `yes` or `no`. Before cluster version 10, the default is `no`.
-    REDELIVER_AUTO(8, Effect.AT_COMMIT, "yes", Setting::yesOrNo),
+    REDELIVER_AUTO(Effect.AT_COMMIT, "yes", Setting::yesOrNo),
     /// Key prefixes that never get redelivery, separated by spaces. They override the other
     /// settings for redelivery.
-    REDELIVER_EXCLUDE(7, Effect.AT_COMMIT, "", PrefixList::normalize),
+    REDELIVER_EXCLUDE(Effect.AT_COMMIT, "", PrefixList::normalize),
     /// Key prefixes of the queues that get redelivery without `redeliver-all`, separated by spaces;
     /// empty for none.
-    REDELIVER_PREFIXES(6, Effect.AT_COMMIT, "", PrefixList::normalize),
+    REDELIVER_PREFIXES(Effect.AT_COMMIT, "", PrefixList::normalize),
     /// Commands that take at least this many microseconds enter the slow log; -1 disables it.
-    SLOWLOG_LOG_SLOWER_THAN(5, Effect.AT_ONCE, "10000", text -> number(text, -1, Long.MAX_VALUE)),
+    SLOWLOG_LOG_SLOWER_THAN(Effect.AT_ONCE, "10000", text -> number(text, -1, Long.MAX_VALUE)),
     /// Maximum number of entries in each node's slow log, which also holds at most 4 MiB.
-    SLOWLOG_MAX_LEN(5, Effect.AT_ONCE, "128", text -> number(text, 0, Integer.MAX_VALUE)),
+    SLOWLOG_MAX_LEN(Effect.AT_ONCE, "128", text -> number(text, 0, Integer.MAX_VALUE)),
     /// Seconds after which an idle Redis client is disconnected; 0 disables the timeout.
-    TIMEOUT(5, Effect.AT_ONCE, "0", text -> number(text, 0, Integer.MAX_VALUE));
+    TIMEOUT(Effect.AT_ONCE, "0", text -> number(text, 0, Integer.MAX_VALUE));
 
     /// The values of [#MAXMEMORY_POLICY].
     public static final List<String> POLICIES = List.of("volatile-lru", "volatile-lfu",
@@ -87,7 +87,6 @@ public enum Setting {
     private static final String OTHER_EVENT_FLAGS = "nKEm";
 
     private final String word = name().toLowerCase(Locale.ROOT).replace('_', '-');
-    private final int firstVersion;
     private final Effect effect;
     private final String defaultValue;
     @SuppressWarnings("ImmutableEnumChecker") // The parsers have no state.
@@ -98,8 +97,7 @@ public enum Setting {
         AT_ONCE, AT_COMMIT
     }
 
-    Setting(int firstVersion, Effect effect, String defaultValue, UnaryOperator<String> parser) {
-        this.firstVersion = firstVersion;
+    Setting( Effect effect, String defaultValue, UnaryOperator<String> parser) {
         this.effect = effect;
         this.defaultValue = defaultValue;
         this.parser = parser;
@@ -115,11 +113,6 @@ public enum Setting {
     /// Returns the name that users type, such as `maxmemory-policy`.
     public String word() {
         return word;
-    }
-
-    /// Returns the first cluster version that can store this setting.
-    public int firstVersion() {
-        return firstVersion;
     }
 
     /// Whether a new value takes effect only when it is committed, because the leader enforces it.

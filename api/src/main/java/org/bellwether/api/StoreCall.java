@@ -32,11 +32,6 @@ public record StoreCall(RedisSignature signature, List<Bytes> arguments, boolean
         return signature.keyUse(arguments);
     }
 
-    /// Returns the first version of the cluster's rules that knows this call.
-    public int firstVersion() {
-        return signature.firstVersion(arguments);
-    }
-
     long bytes() {
         return arguments instanceof LazyList<?> it ? it.bytes(this::countBytes) : countBytes();
     }

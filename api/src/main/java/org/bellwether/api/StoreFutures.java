@@ -18,16 +18,6 @@ public final class StoreFutures implements KeyValueClient {
     private final Executor callbacks;
     private final Consumer<? super Outcome> onWritten;
 
-    /// Creates a client whose futures complete on the event loop. A callback that blocks there stops the node's work,
-    /// and waits for ever if it waits for another request.
-    ///
-    /// @deprecated Use [#StoreFutures(KeyValueStore, Executor, Executor)].
-    @Deprecated(since = "0.1.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public StoreFutures(KeyValueStore store, Executor loop) {
-        this(store, loop, Runnable::run);
-    }
-
     /// Creates a client whose futures complete on threads of the caller.
     ///
     /// @param loop      the store's event loop

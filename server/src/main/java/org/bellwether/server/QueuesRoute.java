@@ -15,7 +15,6 @@ import org.bellwether.node.Node;
 import org.bellwether.node.queues.QueueFigures;
 import org.bellwether.node.queues.QueueFigures.Protection;
 import org.bellwether.node.queues.QueueReport;
-import org.bellwether.request.RulesVersion;
 
 /// `/v1/queues`: the job queues whose keys the client may read. Used on the event loop.
 final class QueuesRoute {
@@ -49,9 +48,7 @@ final class QueuesRoute {
                                 || queue.protection() == Protection.REDELIVERY))
                 .toList();
         boolean readsAllKeys = access.allowsAll(Permission.READ, Bytes.EMPTY);
-        boolean needsUpgrade = node.store().cluster().rules().version() < RulesVersion.V7;
         return new JsonObject().with("queues", queues)
-                .withPresent("needs_upgrade", needsUpgrade ? true : null)
                 .with("step_ms", QueueFigures.HISTORY_STEP.toMillis())
                 .withPresent("omitted", readsAllKeys ? report.omitted() : null)
                 .withPresent("redelivery", access.isAdmin() ? redelivery() : null);

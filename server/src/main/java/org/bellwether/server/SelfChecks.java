@@ -15,7 +15,6 @@ import org.bellwether.checks.CheckFailure;
 import org.bellwether.checks.CheckProbe;
 import org.bellwether.checks.FailedChecks;
 import org.bellwether.checks.SelfCheck;
-import org.bellwether.frontend.Capability;
 import org.jspecify.annotations.Nullable;
 
 /// Runs each [SelfCheck] of a node, and tells the other nodes about failures. Used on the loop.
@@ -47,7 +46,7 @@ final class SelfChecks implements AutoCloseable {
         var node = store.node();
         for (var runner : runners.values())
             runner.onSecond(node.self().name(), store.clusterMillis());
-        if (isWriting || node.notReady() != null || !Capability.CLUSTER_SETTINGS.isIn(store))
+        if (isWriting || node.notReady() != null)
             return;
         var edit = FailedChecks.edit(store, ownFailures());
         if (edit == null) return;

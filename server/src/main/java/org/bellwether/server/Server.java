@@ -52,7 +52,6 @@ import org.bellwether.frontend.tls.AuthorityExpiryCheck;
 import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.http.HttpServer;
 import org.bellwether.http.routes.NodeSecurity;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
 import org.bellwether.node.NodeParts;
@@ -87,7 +86,6 @@ import org.bellwether.server.transport.NettyTransport;
 import org.bellwether.server.transport.PeerSettings;
 import org.bellwether.storage.rocksdb.RocksStorage;
 import org.bellwether.text.SavedText;
-import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -153,16 +151,13 @@ public final class Server implements AutoCloseable {
                         folder.urgent(),
                         random::nextInt, System::currentTimeMillis, Bootstrap::newId),
                 folder.log(),
-                new LocalState(new Machine(folder.storage(), RedisCommands.ALL, LegacyRules.ALL,
+                new LocalState(new Machine(folder.storage(), RedisCommands.ALL,
                         RulesVersion.NEWEST,
                         config.limits(),
                         config.memory().commandBytes()), folder.storage()),
-                transport, this::halted, new WrongTablesFolder(config.dir()),
-                LegacyRules.ALL, ReplaceableParts.standard()));
+                transport, this::halted, new WrongTablesFolder(config.dir()), ReplaceableParts.standard()));
         loops.onError(this::haltAfter);
         this.store = node.store();
-        transport.renewOpenLinksIf(() -> new PeerMessage.LinkRenewed()
-                .isKnownIn(folder.storage().metadata().version()));
         var cluster = folder.cluster();
         transport.onClaim(claim -> onClaim(claim, cluster));
         this.backups = new BackupService(store, store.committedLog(), loop);

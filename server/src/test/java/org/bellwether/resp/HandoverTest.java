@@ -49,7 +49,7 @@ class HandoverTest {
     }
 
     private Outcome write(int node, Command command) {
-        return servers.get(node).client(Runnable::run).write(command, FakeNode.HANG).join();
+        return servers.get(node).client(Runnable::run).write(command, RealNode.HANG).join();
     }
 
     private void makeLeader(int node) {

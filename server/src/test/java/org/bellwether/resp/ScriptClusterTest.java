@@ -47,7 +47,7 @@ class ScriptClusterTest {
                 ? new ServerConfig(nodes.folder(number), nodes.http(number), nodes.peer(number),
                         false)
                 : nodes.config(number).withRespFlush();
-        return config.withStorage(StorageKind.MEMORY).withScriptTime(FakeNode.HANG);
+        return config.withStorage(StorageKind.MEMORY).withScriptTime(RealNode.HANG);
     }
 
     @AfterAll
@@ -59,7 +59,7 @@ class ScriptClusterTest {
         var server = servers.get(node);
         var store = server.client(Runnable::run);
         Await.eagerly("a leader that serves", () -> {
-            store.write(new Command.Transfer(server.self().id()), FakeNode.HANG).join();
+            store.write(new Command.Transfer(server.self().id()), RealNode.HANG).join();
             return store.node().join().leads() && servers.stream().allMatch(each -> {
                 var view = each.client(Runnable::run).node().join();
                 var leader = view.leader();

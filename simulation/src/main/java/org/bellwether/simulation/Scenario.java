@@ -28,7 +28,7 @@ record Scenario(String name, int nodes, Set<ClientKind> clients, Set<Option> opt
         LONG_DISK_TIMEOUT,
         /// The leader replaces a voter that is silent for a second.
         DEAD_VOTER_REPLACEMENT,
-        /// The nodes know only version 4 until they restart.
+        /// The nodes start on the logs of a cluster with version 4.
         VERSION_4,
         /// The nodes have the placements of the [ZoneDrill].
         ZONES,

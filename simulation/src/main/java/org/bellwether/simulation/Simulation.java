@@ -121,7 +121,9 @@ public final class Simulation {
         var bootstrap = new Membership(cluster, members).withLeaseReads(plan.leaseReads())
                 .bootstrapEntry();
         this.network = new SimulatedNetwork(world, chance.split(), plan.weather(), ids);
-        this.invariants = new Invariants(world, ids, plan.nodes(), bootstrap, wiring.blind());
+        var firstEntries = plan.versions().firstEntries(bootstrap,
+ SimulatedLoop.Clock.trueMillis(world));
+ this.invariants = new Invariants(world, ids, plan.nodes(), firstEntries, wiring.blind());
         var newcomers = chance.split();
         long[] made = {plan.nodes()};
         var site = new SimulatedNode.Environment(world, network, invariants, wiring, plan.config(),
@@ -138,7 +140,7 @@ public final class Simulation {
             var tables = new SimulatedDisk(world, machine.split(), i, plan.diskMicros());
             var node = new SimulatedNode(site, i, cluster, machine,
                     new NodeDisks(disk, tables), clock);
-            if (i < plan.nodes()) node.bootstrap(JoinRecord.of(members.get(i)), bootstrap);
+            if (i < plan.nodes()) node.bootstrap(JoinRecord.of(members.get(i)), firstEntries);
             if (plan.has(Option.ZONES)
                     || (plan.scenario() == null && Math.floorMod(seed, ZONE_SEEDS) == 8))
                 node.place(ZoneDrill.placementOf(i));

@@ -78,7 +78,7 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
                 scenario.has(Option.SLOW_NETWORK) ? 3 * FAR_MICROS : chance.between(2_000, 4_000));
         var mix = new Workload.Mix(5, 2, 8_000, 40, 50, 10, 10, VALUE_BYTES_MAX, 1_000);
         var versions = scenario.has(Option.VERSION_4)
-                ? new BinaryVersions(RulesVersion.V4, RulesVersion.NEWEST)
+                ? BinaryVersions.belowFloor(RulesVersion.V4)
                 : BinaryVersions.NEWEST;
         return new SimulationPlan(scenario.nodes(), 0, 0, 0, config(chance, scenario),
                 maintenanceOf(scenario), limits(chance, true),
@@ -170,7 +170,7 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
         int frameBytes = entryBytes + appendBytes + 64 * KIB;
         int small = !isControlled && chance.percent(20) ? chance.between(2, 8) : LONG_QUEUE;
         return new Limits(64, VALUE_BYTES_MAX, 4, batchBytes, 10_000, small, 64 * KIB, small,
-                small, isControlled ? 3 : chance.between(1, 3), entryBytes,
+                small, entryBytes,
                 2 * entryBytes + chance.between(0, 16 * KIB),
                 chance.percent(50) ? chance.between(0, 4 * KIB) : 64 * KIB, appendBytes,
                 chance.between(1, 8), frameBytes, 2 * frameBytes, 1, 1, 256, 16);

@@ -11,7 +11,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.Scenario.Option;
 import org.bellwether.simulation.world.World;
 import org.bellwether.transport.PeerMessage;
@@ -48,8 +47,7 @@ final class SnapshotScenarios {
         int leader = cluster.awaitLeader();
         int follower = cluster.after(leader);
         int next = cluster.after(follower);
-        cluster.await("the follower asks for receipts",
-                () -> cluster.node(follower).rulesVersion() >= RulesVersion.V6);
+        cluster.await("the follower serves", cluster.node(follower)::servesClients);
         cluster.drop((_, to, _) -> to == follower);
         var outcome = cluster.send(follower,
                 new Command.Put(Bytes.utf8("~once"), KEY, Condition.ABSENT),

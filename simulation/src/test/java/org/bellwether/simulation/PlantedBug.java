@@ -9,13 +9,11 @@ import org.bellwether.api.Outcome;
 import org.bellwether.node.BiasedQuorum;
 import org.bellwether.node.EarlyRefusals;
 import org.bellwether.node.LateLease;
-import org.bellwether.node.MovingWrites;
 import org.bellwether.node.RaftFactory;
 import org.bellwether.node.SurvivingLayers;
 import org.bellwether.node.UnconfirmedLeader;
 import org.bellwether.node.membership.VoterRules;
 import org.bellwether.node.redelivery.RedeliveryRules;
-import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.node.writes.WriteOrder;
 import org.bellwether.node.writes.WriteSafeguards;
@@ -169,10 +167,15 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         Wiring.REAL
                                 .withStorages(Wiring.PerNode.each(StaleDurabilityStorage::new))),
 
-                new PlantedBug("former leader forwards writes too late",
+                new PlantedBug("writes overtake those sent to the former leader",
                         ForwardingScenarios.LATE_FORWARDS,
                         "took effect in another order",
-                        Wiring.REAL.withOrders(MovingWrites::new)),
+                        Wiring.REAL.withOrders(() -> new WriteOrder() {
+                            @Override
+                            public boolean holdsBack(long next) {
+                                return false;
+                            }
+                        })),
 
                 new PlantedBug("claim outlives its term",
                         ForwardingScenarios.ACCEPTANCE_IN_TRANSFER,
@@ -180,7 +183,7 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         Wiring.REAL.withOrders(() -> new WriteOrder() {
                             @Override
                             public Addressee addresseeOfPop(long leaderTerm) {
-                                return Addressee.AnyLeader.UNSENT;
+                                return Addressee.Unsent.UNSENT;
                             }
                         })),
                 new PlantedBug("writes overtake those in doubt", ForwardingScenarios.LOST_FORWARDS,
@@ -355,14 +358,6 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                             public LongSupplier confirmingMillis(LongSupplier monotonicNanos,
                                     LongSupplier wallMillis) {
                                 return () -> monotonicNanos.getAsLong() / World.MILLI;
-                            }
-                        })),
-                new PlantedBug("no receipt right after an upgrade",
-                        RolloutScenarios.FAILOVER_AFTER_UPGRADE, RAN_TWICE,
-                        Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
-                            @Override
-                            public boolean awaitsUpgrade(RequestId write) {
-                                return false;
                             }
                         })),
                 new PlantedBug("unsent request to lead restarts the wait",

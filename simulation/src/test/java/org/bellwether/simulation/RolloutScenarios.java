@@ -1,5 +1,8 @@
 package org.bellwether.simulation;
 
+import org.bellwether.machine.Payload;
+import org.bellwether.raft.Entry;
+import org.bellwether.raft.Message;
 import static org.bellwether.simulation.ScriptedCluster.KEY;
 
 import java.util.concurrent.CompletableFuture;
@@ -10,15 +13,13 @@ import org.bellwether.api.Placement.Duty;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.Scenario.Option;
 import org.bellwether.simulation.world.FaultCounts;
-import org.bellwether.simulation.world.World;
 import org.bellwether.transport.PeerMessage;
 
 /// Scenarios that follow a restart with another binary or other options.
 final class RolloutScenarios {
-    /// Followers apply the upgrade from version 4 before the leader does, and forward writes. Then
-    /// the leader fails.
-    static final Scenario FAILOVER_AFTER_UPGRADE = Scenario
-            .of("failover after an upgrade", RolloutScenarios::failAfterUpgrade)
+    /// The leader of a cluster with version 4 fails while its marker for the floor is on its way.
+    static final Scenario FAILOVER_BELOW_FLOOR = Scenario
+            .of("failover below the floor", RolloutScenarios::failBelowFloor)
             .withClients(ClientKind.FAILOVER).with(Option.VERSION_4);
     /// A preferred node's requests to lead time out in its own queue, behind the writes of clients.
     static final Scenario BUSY_PREFERRED_NODE = Scenario.of("busy preferred node",
@@ -32,25 +33,24 @@ final class RolloutScenarios {
 
     private RolloutScenarios() {}
 
-    private static void failAfterUpgrade(ScriptedCluster cluster) {
-        // A cluster without data would take the newest version at once.
-        cluster.clients.registers().writeThrough(cluster.node(0), "old", _ -> {
+    private static void failBelowFloor(ScriptedCluster cluster) {
+        var first = new CompletableFuture<Integer>();
+        cluster.network.intercept((from, _, message) -> {
+            if (first.isDone() || !(message instanceof PeerMessage.Consensus(Message.Append append)))
+                return message;
+            for (var entry : append.entries()) {
+                if (entry.kind() != Entry.Kind.COMMANDS) continue;
+                if (Payload.isUpgrade(entry.payload())) first.complete(from);
+                else if (!Payload.isMarker(entry.payload()))
+                    cluster.world.violated("a write precedes the marker");
+            }
+            return message;
         });
+        cluster.await("the marker is sent", first::isDone);
+        cluster.stop(first.join());
         cluster.await(FaultCounts.Kind.WRITES_APPLIED);
-        cluster.nodes.forEach(node -> node.crash(false));
-        cluster.pass(World.SECOND);
-        int leader = cluster.awaitLeader();
-        // The followers commit the upgrade, and the leader cannot apply it before its own sync.
-        cluster.hangLog(leader, World.SECOND);
-        var _ = cluster.send(leader, new Command.Upgrade());
-        cluster.awaitMessage("a follower asks for a receipt",
-                (_, _, message) -> message instanceof PeerMessage.Forward forward
-                        && forward.wantsReceipts());
-        cluster.pass(100 * World.MILLI);
-        cluster.expect("the leader is still at version 4", cluster.node(leader).leads()
-                && cluster.node(leader).rulesVersion() == RulesVersion.V4);
-        cluster.stop(leader);
-        cluster.await(FaultCounts.Kind.ANSWERED_ACROSS_TERMS);
+        cluster.expect("the version is the floor",
+                cluster.node(cluster.awaitLeader()).rulesVersion() == RulesVersion.FLOOR);
     }
 
     private static void congestPreferredNode(ScriptedCluster cluster) {

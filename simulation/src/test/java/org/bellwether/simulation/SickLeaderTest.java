@@ -15,7 +15,6 @@ import org.bellwether.api.Command;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.simulation.Scenario.Option;
 import org.bellwether.simulation.world.World;
-import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -240,17 +239,6 @@ class SickLeaderTest {
             work(cluster, 4);
             cluster.expect("the node is ready again", cluster.node(replica).servesClients());
         }));
-    }
-
-    @Test
-    void olderProgramsGetNoPing() {
-        play(scenario(cluster -> {
-            cluster.network.intercept((_, _, message) -> {
-                if (message instanceof PeerMessage.Ping) cluster.world.violated("a ping is sent");
-                return message;
-            });
-            work(cluster, 2);
-        }).with(Option.VERSION_4));
     }
 
     static Scenario scenario(Consumer<ScriptedCluster> script) {

@@ -156,8 +156,8 @@ class SimulationTest {
     }
 
     @Test
-    void aFailoverRightAfterAnUpgradeLosesNoOutcome() {
-        ScenarioRuns.assertRealCodePasses(RolloutScenarios.FAILOVER_AFTER_UPGRADE);
+    void theNextLeaderRaisesAnOldClusterToTheFloor() {
+        ScenarioRuns.assertRealCodePasses(RolloutScenarios.FAILOVER_BELOW_FLOOR);
     }
 
     @Test

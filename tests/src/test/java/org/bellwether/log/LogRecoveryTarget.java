@@ -14,7 +14,7 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Persist;
 import org.bellwether.raft.Position;
 import org.bellwether.tests.fuzz.FuzzTarget;
-import org.bellwether.tests.fuzz.MemoryDisk;
+import org.bellwether.disk.HeapDisk;
 
 /// `bell check` and a start, on a log in which one file is replaced. A log that starts must return its entries.
 ///
@@ -26,7 +26,7 @@ public final class LogRecoveryTarget implements FuzzTarget {
     private static final int PREVIOUS_CHECKSUM = 64;
     private static final int MEMBERSHIP_LENGTH = 88;
 
-    private record LogFile(MemoryDisk folder, String name) {}
+    private record LogFile(HeapDisk folder, String name) {}
 
     private final List<LogFile> files = new ArrayList<>();
 
@@ -42,8 +42,8 @@ public final class LogRecoveryTarget implements FuzzTarget {
     }
 
     /// Returns a log with two segments, or only the second one.
-    private static MemoryDisk folder(boolean compacted) throws IOException {
-        var disk = new MemoryDisk();
+    private static HeapDisk folder(boolean compacted) throws IOException {
+        var disk = new HeapDisk();
         SegmentedLog.create(disk, CONFIG, IDENTITY, entry(0, 1, Entry.Kind.MEMBERSHIP, 20));
         try (var log = new SegmentedLog(disk, CONFIG, IDENTITY)) {
             log.open();
@@ -60,7 +60,7 @@ public final class LogRecoveryTarget implements FuzzTarget {
     }
 
     /// Returns a log whose node crashed before it replaced the segments by an empty one.
-    private static MemoryDisk restartingFolder() throws IOException {
+    private static HeapDisk restartingFolder() throws IOException {
         var disk = folder(false);
         new LogBase(IDENTITY, new Position(2, 9), 4 * Disk.BLOCK_BYTES, 0,
                 entry(2, 5, Entry.Kind.MEMBERSHIP, 11), entry(0, 1, Entry.Kind.MEMBERSHIP, 20),

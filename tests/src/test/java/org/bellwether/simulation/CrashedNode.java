@@ -96,7 +96,7 @@ record CrashedNode(Map<String, byte[]> log, Map<String, byte[]> tables,
             // With the defaults, nothing is saved in such a short time, and the log is not compacted.
             var upkeep = seed % 2 == 0 ? MaintenanceConfig.DEFAULT : SAVES_OFTEN;
             var site = new SimulatedNode.Environment(world, network,
-                    new Invariants(world, ids, count, founding, false),
+                    new Invariants(world, ids, count, List.of(founding), false),
                     seed % 2 == 0
                             ? Wiring.REAL
                             : Wiring.REAL.withStorages((_, tables) -> new SmallHeap(tables, world)),
@@ -109,7 +109,7 @@ record CrashedNode(Map<String, byte[]> log, Map<String, byte[]> tables,
                         new NodeDisks(new SimulatedDisk(world, chance.split(), i, 100),
                                 new SimulatedDisk(world, chance.split(), i, 100)),
                         clock);
-                node.bootstrap(JoinRecord.of(members.get(i)), founding);
+                node.bootstrap(JoinRecord.of(members.get(i)), List.of(founding));
                 nodes.add(node);
                 acknowledged.add(new TreeMap<>());
             }

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.disk.FolderDisk;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
@@ -69,7 +68,7 @@ public class ApplyBenchmark {
             opened = RocksStorage.open(folder, RocksConfig.DEFAULT);
         }
         storage = opened;
-        machine = new Machine(opened, RedisCommands.ALL, LegacyRules.ALL);
+        machine = new Machine(opened, RedisCommands.ALL);
         index = 0;
         payloads.clear();
         for (int from = 0; from < KEYS; from += BATCH) {

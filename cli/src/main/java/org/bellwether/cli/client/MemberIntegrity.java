@@ -10,7 +10,7 @@ import java.util.Map;
 /// @param data `intact`, `corrupt`, `repairing` or `dropped`
 public record MemberIntegrity(String name, String data, boolean hasCorruptFile, long scrubbedMillis,
         long repairs, long repairedMillis) {
-    /// Leaves out the members of which the node knows nothing, as before cluster version 9.
+    /// Leaves out the members of which the node knows nothing.
     public static List<MemberIntegrity> allOf(Map<?, ?> cluster) {
         var all = new ArrayList<MemberIntegrity>();
         for (var member : NodeJson.objects(cluster, "members")) {

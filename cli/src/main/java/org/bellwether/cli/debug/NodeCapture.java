@@ -74,9 +74,6 @@ final class NodeCapture {
                 JsonReport.LOAD))
             fetch(report);
         attempt("log.txt, threads.txt and runtime.json", this::addProcess);
-        // Older releases have only this route, which needs a quorum.
-        if (!files.containsKey("settings.json"))
-            attempt("settings.json", () -> addSettings(NodeJson.object(get("/v1/settings"))));
     }
 
     /// @param patient a client whose timeout covers the recording
@@ -143,7 +140,6 @@ final class NodeCapture {
     }
 
     private static Answer successful(Answer answer) {
-        if (answer.status() == 404) throw new Failure(Exit.NO, "the node runs an older release");
         if (answer.status() != 200) throw ServerProblem.failure(answer);
         return answer;
     }

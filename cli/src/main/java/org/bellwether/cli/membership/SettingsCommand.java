@@ -54,15 +54,7 @@ public final class SettingsCommand implements Runnable {
                 .ask(values.isEmpty() ? Call.get(PATH) : Call.json("PUT", PATH, values));
         if (answer.status() != 200) throw ServerProblem.failure(answer);
         var current = NodeJson.object(answer);
-        var known = Stream.of(Setting.values())
-                .filter(setting -> current.containsKey(setting.word())).toList();
-        for (var setting : named) {
-            if (!known.contains(setting)) {
-                throw new Failure(Exit.USAGE, answer.node() + " runs a release that lacks "
-                        + setting.word() + "; upgrade it");
-            }
-        }
-        print(current, named.isEmpty() ? known : named);
+        print(current, named.isEmpty() ? List.of(Setting.values()) : named);
     }
 
     private static Setting settingOf(String word) {

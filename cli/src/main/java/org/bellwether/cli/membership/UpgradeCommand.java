@@ -33,7 +33,6 @@ public final class UpgradeCommand implements Runnable {
         if (isOlderThanAnother(leader, status)) throw oldBinary(leader);
         var client = nodes.clientOf(Address.parse(leader.http()));
         var answer = client.ask(Call.of("POST", "/v1/cluster/upgrade"));
-        if (answer.status() == 404) throw oldBinary(leader);
         if (answer.status() != 200) throw ServerProblem.failure(answer);
         var rules = ClusterStatus.of(client.ask(Call.get("/v1/cluster"))).rules();
         System.out.println("cluster version " + (rules == null ? "?" : rules.version())

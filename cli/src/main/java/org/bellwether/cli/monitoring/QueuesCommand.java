@@ -10,8 +10,6 @@ import org.bellwether.api.Setting;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
-import org.bellwether.cli.terminal.Exit;
-import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.Printable;
 import org.bellwether.cli.terminal.TextTable;
 import picocli.CommandLine.Command;
@@ -36,10 +34,6 @@ public final class QueuesCommand implements Runnable {
     @Override
     public void run() {
         var answer = nodes.clientOfAnyLocalNode().ask(Call.get(PATH));
-        if (answer.status() == 404) {
-            throw new Failure(Exit.UNAVAILABLE,
-                    answer.node() + " runs a release that does not report queues; upgrade it");
-        }
         var report = NodeJson.object(answer);
         if (json) {
             System.out.println(Printable.json(answer.text()));
@@ -76,14 +70,10 @@ public final class QueuesCommand implements Runnable {
 
     /// Names the busiest queues that could lose jobs, if the report has any.
     static void warnOfRisk(Map<?, ?> report) {
-        if (Boolean.TRUE.equals(report.get("needs_upgrade"))) {
-            warnOfRisk(report, false, "after `bell upgrade`, " + advice(report));
-            warnOfRisk(report, true, "until `bell upgrade`, redelivery keeps only plain list pops");
-        } else {
+        
             warnOfRisk(report, false, advice(report));
             warnOfRisk(report, true, "redelivery is on, but cannot keep a pop that also writes"
                     + " another key or exceeds a limit (see docs/redelivery.md)");
-        }
     }
 
     private static String advice(Map<?, ?> report) {

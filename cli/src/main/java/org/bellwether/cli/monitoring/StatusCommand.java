@@ -48,7 +48,7 @@ public final class StatusCommand implements Runnable {
         try {
             QueuesCommand.warnOfRisk(NodeJson.object(client.ask(Call.get(QueuesCommand.PATH))));
         } catch (Failure unavailable) {
-            // The status must also work with an older release, and while the leader fails.
+            // The status must also work while the leader fails.
         }
     }
 

@@ -33,8 +33,6 @@ public final class SecureCommand implements Runnable {
     public void run() {
         var client = nodes.client();
         switch (ClusterStatus.of(client.ask(Call.get("/v1/cluster"))).security()) {
-            case "" -> throw new Failure(Exit.NO, "this node runs an older binary: start the new"
-                    + " one on every node first; nothing was changed");
             case "off" -> enable(client);
             default -> {
                 if (secrets.isGiven()) {

@@ -1,5 +1,6 @@
 package org.bellwether.cli.serve;
 
+import org.bellwether.node.time.OlderReleaseException;
 import java.nio.file.Files;
 import org.bellwether.server.folder.DataFolder;
 import org.bellwether.server.folder.SecondClusterException;
@@ -243,7 +244,7 @@ public final class ServeCommand implements Runnable {
         } else {
             log.error("the node halted: {}",
                     why instanceof LostEntriesException || why instanceof DuplicateNodeException
-                            || why instanceof SecondClusterException
+                            || why instanceof SecondClusterException || why instanceof OlderReleaseException
                                     ? why.getMessage()
                                     : why.toString());
         }

@@ -40,25 +40,21 @@ public final class EtcdCluster implements AutoCloseable {
     private final Map<LocalCluster.RunningNode, Gateway> gateways = new HashMap<>();
 
     public EtcdCluster(Path dir, int size) throws Exception {
-        this(dir, size, RulesVersion.NEWEST);
+        this(dir, size, Long.MAX_VALUE);
     }
 
-    public EtcdCluster(Path dir, int size, int rulesVersion) throws Exception {
-        this(dir, size, rulesVersion, Long.MAX_VALUE);
-    }
-
-    private EtcdCluster(Path dir, int size, int rulesVersion, long clientBytesMax)
+    private EtcdCluster(Path dir, int size, long clientBytesMax)
             throws Exception {
         var loop = loops.next();
         nodes = new LocalCluster(dir, RedisCommands.ALL, size, LocalCluster.STEADY,
-                MaintenanceConfig.DEFAULT, rulesVersion, _ -> new ThreadLoop(loop));
+                MaintenanceConfig.DEFAULT, RulesVersion.NEWEST, _ -> new ThreadLoop(loop));
         security = new ClusterSecurity(loop, SecurityRecord.NONE, dir);
         this.clientBytesMax = clientBytesMax;
         for (var node : nodes.nodes())
             openPort(node);
         nodes.awaitReady();
         Await.eagerly("the version of the rules", () -> nodes.nodes().stream()
-                .allMatch(node -> node.metadata().version() == rulesVersion));
+                .allMatch(node -> node.metadata().version() == RulesVersion.NEWEST));
     }
 
     private void openPort(LocalCluster.RunningNode node) throws IOException {
@@ -85,7 +81,7 @@ public final class EtcdCluster implements AutoCloseable {
 
     /// Returns one node whose clients may use so much memory.
     static EtcdCluster withClientMemory(Path dir, long bytesMax) throws Exception {
-        return new EtcdCluster(dir, 1, RulesVersion.NEWEST, bytesMax);
+        return new EtcdCluster(dir, 1, bytesMax);
     }
 
     /// Returns the memory that the clients of the first node use.

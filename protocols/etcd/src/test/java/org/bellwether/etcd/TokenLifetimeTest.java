@@ -18,13 +18,10 @@ import org.bellwether.etcd.proto.UserRequest;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.node.LocalCluster;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("NullAway.Init")
 class TokenLifetimeTest {
@@ -34,8 +31,8 @@ class TokenLifetimeTest {
     private @TempDir Path dir;
     private EtcdCluster cluster;
 
-    private void start(int size, int rulesVersion) throws Exception {
-        cluster = new EtcdCluster(dir, size, rulesVersion);
+    private void start(int size) throws Exception {
+        cluster = new EtcdCluster(dir, size);
         var settings = InitialSecurity.create(null, PASSWORD, false, 0).settings();
         cluster.loop().submit(() -> cluster.security.apply(settings)).get();
     }
@@ -88,10 +85,9 @@ class TokenLifetimeTest {
                 .anyMatch(line -> Long.parseLong(line.substring(0, line.indexOf(' '))) > soon));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {RulesVersion.V8, RulesVersion.NEWEST})
-    void tokenThatOneNodeHasSeenForDaysHoldsOnAll_untilItIsUnused(int version) throws Exception {
-        start(3, version);
+    @Test
+    void tokenThatOneNodeHasSeenForDaysHoldsOnAll_untilItIsUnused() throws Exception {
+        start(3);
         var token = logIn();
         var unused = logIn();
         var used = cluster.nodes.replica();
@@ -112,7 +108,7 @@ class TokenLifetimeTest {
 
     @Test
     void renewalOutlastsARestart_butNotThePassword() throws Exception {
-        start(1, RulesVersion.NEWEST);
+        start(1);
         var token = logIn();
         pass(20);
         assertTrue(isAccepted(cluster.nodes.leader(), token));
@@ -132,7 +128,7 @@ class TokenLifetimeTest {
 
     @Test
     void openWatchCountsAsUse() throws Exception {
-        start(1, RulesVersion.NEWEST);
+        start(1);
         var token = logIn();
         var gateway = cluster.gateway();
         try (var events = gateway.send(gateway.request("watch", "{\"create_request\":" + KEY + "}")
@@ -147,7 +143,7 @@ class TokenLifetimeTest {
 
     @Test
     void consoleKeepsItsDay_onEitherPort() throws Exception {
-        start(1, RulesVersion.NEWEST);
+        start(1);
         var node = cluster.nodes.leader();
         var ofEtcd = logIn();
         var ofConsole = ask(node, store -> cluster.security.tokenOf(

@@ -58,7 +58,7 @@ public final class AnnouncedPorts {
         var settings = store.settings();
         var node = store.node();
         if (isWriting || of(node.self().id(), settings).equals(own) || node.notReady() != null
-                || !Capability.CLUSTER_SETTINGS.isIn(store))
+)
             return;
         var lines = new StringBuilder();
         for (var peer : store.cluster().members()) {

@@ -313,8 +313,8 @@ public final class HttpServer implements FrontEnd {
         headers.set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_CACHE);
         var node = store.node();
         boolean lacksLogin = response.status().equals(HttpResponseStatus.UNAUTHORIZED);
-        if (!lacksLogin || mayBeReleasedBell(request)) headers.set(KV_NODE, node.self().name());
         if (lacksLogin) return;
+ headers.set(KV_NODE, node.self().name());
         if (Target.asksForTiming(request.head.uri())) headers.set(SERVER_TIMING, request.timing());
         headers.set(KV_REVISION, node.revision().toString());
         headers.set(KV_APPLIED, Long.toString(node.appliedIndex()));
@@ -323,12 +323,6 @@ public final class HttpServer implements FrontEnd {
         if (leader != null) headers.set(KV_LEADER, uri(leader));
         var staleness = node.staleness();
         if (staleness != null) headers.set(KV_STALENESS, Long.toString(millisRoundedUp(staleness)));
-    }
-
-    /// `bell` 0.1.0 takes a 401 without the node's name for the answer of another server, and would exit with another code.
-    private static boolean mayBeReleasedBell(HttpCall request) {
-        return request.head.headers().get(HttpHeaderNames.USER_AGENT, "")
-                .startsWith("Java-http-client/");
     }
 
     private String date() {

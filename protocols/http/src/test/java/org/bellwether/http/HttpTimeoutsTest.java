@@ -198,7 +198,7 @@ class HttpTimeoutsTest {
         var d = Limits.DEFAULT;
         var limits = new Limits(d.keyBytesMax(), d.valueBytesMax(), d.batchCommandsMax(),
                 d.batchBytesMax(), d.timeoutMillisMax(), d.inboxCommandsMax(), d.inboxBytesMax(),
-                d.pendingReadsMax(), d.forwardsMax(), d.forwardHopsMax(), d.entryBytesMax(),
+                d.pendingReadsMax(), d.forwardsMax(), d.entryBytesMax(),
                 d.uncommittedBytesMax(), d.windowBytesMax(), d.appendBytesMax(),
                 d.appendsInFlightMax(), d.frameBytesMax(), d.peerBufferBytesMax(),
                 d.httpPipelineMax(), 3, d.httpHeaderBytesMax(), d.membersMax());

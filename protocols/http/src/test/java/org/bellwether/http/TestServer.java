@@ -39,7 +39,6 @@ import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.http.exchange.JsonObject;
 import org.bellwether.http.exchange.Routes;
 import org.bellwether.http.routes.NodeSecurity;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -137,12 +136,11 @@ final class TestServer implements AutoCloseable {
                         () -> new NodeId(UUID.randomUUID())),
                 new SegmentedLog(folder, LOG, identity),
                 new LocalState(
-                        new Machine(tables, RedisCommands.ALL, LegacyRules.ALL, RulesVersion.NEWEST,
+                        new Machine(tables, RedisCommands.ALL, RulesVersion.NEWEST,
                                 limits),
                         tables),
                 new MemoryNetwork(limits).transport(SELF, loop), halted::complete,
-                (_, _) -> "nowhere",
-                LegacyRules.ALL, ReplaceableParts.standard()));
+                (_, _) -> "nowhere", ReplaceableParts.standard()));
         store = new StoreFutures(node.store(), loop, Runnable::run);
         security = new NodeSecurity(new ClusterSecurity(eventLoop, SecurityRecord.NONE, dir),
                 new NodeTls(SELF, List.of()), _ -> false, () -> 0);

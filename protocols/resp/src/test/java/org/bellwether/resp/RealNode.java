@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.bellwether.disk.HeapDisk;
 import org.bellwether.api.Read;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -52,7 +53,6 @@ import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.tls.NodeTls;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -217,7 +217,7 @@ public final class RealNode implements AutoCloseable {
         loop = loops.next();
         var nodeLoop = new ThreadLoop(loop);
         folder = setup.logDir == null ? null : new FolderDisk(setup.logDir);
-        machine = new Machine(setup.tables, RedisCommands.ALL, LegacyRules.ALL);
+        machine = new Machine(setup.tables, RedisCommands.ALL);
         node = newNode(setup, nodeLoop, new LocalState(machine, setup.tables));
         store = new StoreFutures(node.store(), nodeLoop, Runnable::run);
         gate = new StoreGate(node.store());
@@ -274,7 +274,7 @@ public final class RealNode implements AutoCloseable {
                         () -> new NodeId(UUID.randomUUID())),
                 new SegmentedLog(disk, log, identity), state,
                 new MemoryNetwork(Limits.DEFAULT).transport(SELF.id(), nodeLoop), halted::complete,
-                (_, _) -> "nowhere", LegacyRules.ALL, ReplaceableParts.standard()));
+                (_, _) -> "nowhere", ReplaceableParts.standard()));
     }
 
     private void startNode() throws Exception {

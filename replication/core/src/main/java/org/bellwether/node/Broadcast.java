@@ -11,11 +11,9 @@ import org.bellwether.api.Member;
 import org.bellwether.api.Messages;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeLinks;
-import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Published;
 import org.bellwether.transport.PeerMessage.PublishedCount;
@@ -33,7 +31,6 @@ final class Broadcast implements NodeLinks {
     private final Limits limits;
     private final NodeContext context;
     private final Transport transport;
-    private final Machine machine;
     private final Platform platform;
     private final MessageDelivery delivery;
     private final Map<NodeId, PublishedCount> heard = new HashMap<>();
@@ -47,7 +44,6 @@ final class Broadcast implements NodeLinks {
     Broadcast(NodeId self, Limits limits, NodeContext context, NodeParts parts,
             MessageDelivery delivery) {
         this.transport = parts.transport();
-        this.machine = parts.state().machine();
         this.platform = parts.platform();
         this.delivery = delivery;
         this.self = self;
@@ -66,9 +62,7 @@ final class Broadcast implements NodeLinks {
                     + " bytes, its channel included, is over the limit of "
                     + context.writeLimits().messageBytesMax());
         }
-        var published = machine.version() < RulesVersion.V7
-                ? new Published(channel.array(), message.array())
-                : new Published(channel.array(), message.array(), countNext(), afterIndex());
+        var published = new Published(channel.array(), message.array(), countNext(), afterIndex());
         delivery.published(published);
         sendToAll(published);
     }
@@ -142,9 +136,10 @@ final class Broadcast implements NodeLinks {
     @Override
     public List<NodeId> peers() {
         var raft = context.raft();
-        if (raft == null || machine.version() < RulesVersion.V5) return List.of();
+        if (raft == null) return List.of();
         return raft.membership().members().stream().map(Member::id)
-                .filter(id -> !id.equals(self) && transport.isLinked(id)).toList();
+                .filter(id -> !id.equals(self) && transport.isLinked(id)
+ && context.isUnderstoodBy(id)).toList();
     }
 
     @Override

@@ -239,8 +239,6 @@ final class EntryApplier {
                 if (machine.version() != version) {
                     events.add(Kind.STATE_MACHINE_RAISED, null, at, isNew(at),
                             "upgraded to cluster version " + machine.version());
-                } else if (Payload.isUpgrade(entry.payload())) {
-                    time.announcementApplied(entry);
                 }
             }
             case EMPTY -> machine.skip(entry.index());

@@ -5,7 +5,6 @@ import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.Throttling;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +47,6 @@ final class LeaderStrain {
         this.heartbeatTicks = settings.cluster().ticks(settings.cluster().heartbeat());
     }
 
-    /// Called only under version 6 of the rules.
     void onHeartbeat(Raft raft) {
         if (raft.leads() && (context.memory().holdsLargeRequests() || needsThrottledVoter(raft)))
             warnFollowers(raft);
@@ -56,14 +54,13 @@ final class LeaderStrain {
 
     /// Warns of throttling. It counts missed ticks too, because [#onHeartbeat] is late on such a
     /// node.
-    void onTick(Raft raft, int rulesVersion) {
+    void onTick(Raft raft) {
         if (ticksLeft > 0 || throttling.isThrottled()) uncountedTicks += throttling.missedTicks();
         ticksLeft = Math.max(0, ticksLeft - throttling.missedTicks());
         ticksSinceWarning += 1L + throttling.missedTicks();
         var leader = raft.leader();
         if (!throttling.isThrottled() || ticksSinceWarning < heartbeatTicks || leader == null)
             return;
-        if (rulesVersion < (raft.leads() ? RulesVersion.V6 : RulesVersion.V8)) return;
         ticksSinceWarning = 0;
         if (raft.leads())
             warnFollowers(raft);

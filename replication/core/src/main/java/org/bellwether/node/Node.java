@@ -233,6 +233,11 @@ public final class Node {
     private @Nullable String whyNotReadyWhileRunning() {
         var untrusted = wiring.maintenance.repair().whyUntrusted();
         if (untrusted != null) return untrusted;
+        var machine = parts.state().machine();
+        if (machine.hasOldData()) {
+            return "the cluster has version " + machine.version()
+                    + ", and serves once a majority of its voters runs this release";
+        }
         if (wiring.disk.isStalled(wiring.loop.nanoTime())) return "the node's disk does not answer";
         var listed = wiring.cluster.appliedMembership().find(parts.settings().self());
         return listed != null && parts.replaceable().voters().awaitsVote(listed)

@@ -6,7 +6,6 @@ import org.bellwether.node.checksums.WrongTablesArchive;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
-import org.bellwether.node.writes.LegacyWrites;
 import org.bellwether.transport.Transport;
 
 /// Everything that a [Node] is built from. The server uses Netty's loop, a disk thread, a segmented
@@ -17,8 +16,7 @@ import org.bellwether.transport.Transport;
 ///                    damaged data, or a broken invariant. The node sends nothing more, and
 ///                    the process should end
 /// @param wrongTables keeps tables that turned out to be wrong
-/// @param legacy      takes writes under the rules up to version 4
 /// @param replaceable parts that tests replace
 public record NodeParts(NodeSettings settings, Platform platform, LogStore log, LocalState state,
         Transport transport, Consumer<? super Throwable> onHalt, WrongTablesArchive wrongTables,
-        LegacyWrites legacy, ReplaceableParts replaceable) {}
+ ReplaceableParts replaceable) {}

@@ -9,7 +9,6 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Backup;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
-import org.bellwether.api.ChangesRead;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
@@ -51,7 +50,6 @@ import org.bellwether.node.writes.LargeValueWrites;
 import org.bellwether.node.writes.ManyPartWrites;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -108,7 +106,11 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     }
 
     private boolean acceptsRequests() {
-        return isRunning() && !context.lacksTables();
+        return isRunning() && hasUsableTables();
+    }
+
+    private boolean hasUsableTables() {
+        return !context.lacksTables() && !machine.hasOldData();
     }
 
     private Raft raft() {
@@ -122,7 +124,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     public void write(Command command, Ack ack, Duration timeout,
             Consumer<? super Outcome> reply) {
         timer.wake();
-        if (context.lacksTables()) {
+ if (isRunning() && !hasUsableTables()) {
             reply.accept(context.notReady());
             return;
         }
@@ -148,11 +150,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void read(Read read, Consistency consistency, Duration timeout,
             Consumer<? super Outcome> reply) {
-        var refusal = read instanceof ChangesRead && isRunning() && !executesOnLeader()
-                && !machine.isNew()
-                        ? Machine.needsNewerRules(RulesVersion.V5, machine.version())
-                        : writeLimits().check(read);
-        read(read, refusal, consistency, timeout, reply);
+        read(read, writeLimits().check(read), consistency, timeout, reply);
     }
 
     @Override

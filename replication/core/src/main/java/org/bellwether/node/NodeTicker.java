@@ -5,7 +5,6 @@ import org.bellwether.api.RemovedException;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 
 /// Does all periodic work of a running node. A *tick* is the unit in which Raft counts time. Work
 /// that is less urgent runs once in each heartbeat interval, on the leader and on followers alike.
@@ -133,7 +132,7 @@ final class NodeTicker {
     private void tickParts() {
         wiring.memory.update();
         wiring.cluster.onTick(raft);
-        driver.strain().onTick(raft, parts.state().machine().version());
+        driver.strain().onTick(raft);
         driver.onTick();
         wiring.terms.onTick(raft);
         wiring.queues.onTick();
@@ -157,9 +156,8 @@ final class NodeTicker {
             wiring.context.fail(new RemovedException(parts.settings().self()));
             return;
         }
-        if (wiring.executesOnLeader()) wiring.heaps.onHeartbeat(raft);
-        if (parts.state().machine().version() >= RulesVersion.V6)
-            driver.strain().onHeartbeat(raft);
+        wiring.heaps.onHeartbeat(raft);
+        driver.strain().onHeartbeat(raft);
         wiring.assembler.onHeartbeat(now);
         wiring.broadcast.onHeartbeat(raft);
         wiring.time.onHeartbeat(raft, now);
@@ -179,6 +177,9 @@ final class NodeTicker {
         wiring.preference.onHeartbeat(raft);
         wiring.context.scheduleTurn();
         if (raft.leads()) wiring.cluster.broadcastStatus(raft, wiring.time.elapsedMillis(), now);
+        // Last, because they may stop the node.
+        wiring.olderLeader.onHeartbeat(raft);
+        wiring.terms.stopBesideOlderRelease(raft);
     }
 
 }

@@ -1,5 +1,9 @@
 package org.bellwether.node;
 
+import java.time.Instant;
+import org.bellwether.node.time.UpgradeAnnouncement;
+import org.bellwether.raft.Raft;
+import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +12,6 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeView;
-import org.bellwether.api.Placement;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.machine.Machine;
@@ -19,7 +22,6 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.time.ClusterTime;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
 
 /// Describes a node and its cluster to clients and operators, also while the node starts and after
@@ -28,7 +30,8 @@ final class NodeViews {
     private final NodeId self;
     /// This node, until its log lists it.
     private final Member joined;
-    private final Loop loop;
+    private final Duration upgradeAfter;
+ private final Loop loop;
     private final Machine machine;
     private final Storage storage;
     private final ClusterMonitor cluster;
@@ -41,7 +44,8 @@ final class NodeViews {
             Reads reads, ClusterTime time, EventLog events, Node node) {
         this.self = settings.self();
         this.joined = settings.joinRecord().self();
-        this.loop = loop;
+        this.upgradeAfter = settings.maintenance().upgradeAfter();
+ this.loop = loop;
         this.machine = state.machine();
         this.storage = state.storage();
         this.cluster = cluster;
@@ -82,20 +86,23 @@ final class NodeViews {
 
     ClusterView cluster() {
         var raft = node.raft();
-        boolean isNewest = machine.version() >= machine.versionMax();
         var view = cluster.view(raft, reads.freshAsOfNanos());
         var warnings = new ArrayList<>(view.warnings());
         warnings.addAll(time.reports().warnings());
-        if (machine.version() < RulesVersion.V6 && !machine.isNew()
-                && !joined.placement().equals(Placement.NONE)) {
-            warnings.add(joined.name() + ": --zone, --preferred-leader and --standby have no effect"
-                    + " before `bell upgrade`");
-        }
         return new ClusterView(view.id(), view.term(), view.leader(), view.votersTarget(),
                 view.leaseReads(), view.members(), view.toldAgo(), List.copyOf(warnings),
                 new ClusterView.Rules(
                         machine.version(), machine.versionMax(),
-                        isNewest ? null : time.upgradeEnd()));
+                        finalization(raft)));
+    }
+
+    /// Returns when the upgrade is finalized automatically; null if no leader has announced that.
+    private @Nullable Instant finalization(Raft raft) {
+        if (node.isClosed() || machine.version() >= machine.versionMax()) return null;
+        var announced = UpgradeAnnouncement.in(machine);
+        return announced == null || announced.term() != raft.term()
+                ? null
+                : announced.end(upgradeAfter, time.now());
     }
 
     List<ClusterEvent> events(long after) {

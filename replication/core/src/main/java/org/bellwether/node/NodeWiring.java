@@ -1,5 +1,6 @@
 package org.bellwether.node;
 
+import org.bellwether.node.time.OlderLeaderWatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -56,7 +57,6 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RequestPart;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableDamage;
 import org.bellwether.transport.PeerMessage;
@@ -79,7 +79,8 @@ final class NodeWiring {
     final Pauses pauses;
     final MemoryAccount memory;
     final MemberHeaps heaps;
-    private final MessageVersionCheck versions;
+    private final PeerVersions versions;
+    final OlderLeaderWatch olderLeader;
     final PeerSender sender;
     final MessageAssembler assembler;
     final EventLog events;
@@ -133,9 +134,9 @@ final class NodeWiring {
         // Memory, and messages between nodes.
         this.memory = new MemoryAccount(MemoryBudget.of(settings.heapBytes(), 0));
         this.heaps = new MemberHeaps(settings, context);
-        this.versions = new MessageVersionCheck(checks, local.machine()::version);
-        this.sender = new PeerSender(transport, platform, limits, context, parts.legacy(),
-                versions);
+        this.versions = new PeerVersions(checks, local.machine()::version);
+        this.olderLeader = new OlderLeaderWatch(local, context);
+        this.sender = new PeerSender(transport, platform, limits, context, versions);
         this.assembler = new MessageAssembler(transport, loop, context,
                 limits.forHeapOf(settings.heapBytes()).frameBytesMax(),
                 () -> areClientsBehind.getAsBoolean());
@@ -165,7 +166,7 @@ final class NodeWiring {
         this.writes = new Writes(new WriteParts(settings, platform, local, transport,
                 replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), cycles,
-                replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction(),
+                replaceable.safeguards(), sent, unknown, maintenance.eviction(),
                 queues, cycles::waits, cycles::workerRefused));
         this.largeValues = new LargeValueWrites(limits, loop, platform.random(), local,
                 cycles::store,
@@ -223,7 +224,7 @@ final class NodeWiring {
     PeerReceiver newReceiver(RaftDriver driver) {
         return new PeerReceiver(settings.self(), context, timer, driver, cluster, writes,
                 maintenance, terms, time, broadcast, waits, sender, assembler, heaps,
-                parts.state().machine(), queues, redelivery, versions);
+                olderLeader, queues, redelivery, versions);
     }
 
     void countMemory(RaftDriver driver) {
@@ -234,10 +235,6 @@ final class NodeWiring {
         memory.shedWith(writes::rejectLargestWaiting);
         memory.shedWith(largeValues::rejectNewest);
         memory.onDemand(timer::wake);
-    }
-
-    boolean executesOnLeader() {
-        return parts.state().machine().version() >= RulesVersion.V5;
     }
 
     /// The calls from one part to a part that depends on it. No constructor may make them.
@@ -321,8 +318,7 @@ final class NodeWiring {
 
         @Override
         public Limits writeLimits() {
-            // A leader without tables must keep the writes of other nodes for its successor.
-            return executesOnLeader() || lacksTables() ? heaps.writeLimits() : settings.limits();
+            return heaps.writeLimits();
         }
 
         @Override
@@ -437,6 +433,11 @@ final class NodeWiring {
         public void send(NodeId to, PeerMessage message) {
             if (message instanceof PeerMessage.ForwardReply reply) assembler.replied(to, reply);
             sender.send(to, message);
+        }
+
+        @Override
+        public boolean isUnderstoodBy(NodeId peer) {
+            return versions.knowsFloor(peer);
         }
 
         @Override

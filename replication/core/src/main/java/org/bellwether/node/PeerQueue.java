@@ -38,7 +38,6 @@ final class PeerQueue {
     private final NodeId peer;
     private final Transport transport;
     private final Limits limits;
-    private final MessageVersionCheck versions;
     private final LongSupplier ids;
     private final Deque<Queued> waiting = new ArrayDeque<>();
     /// The message before all waiting ones.
@@ -79,18 +78,17 @@ final class PeerQueue {
     }
 
     /// @param ids returns an unused ID for a message in pieces
-    PeerQueue(NodeId peer, Transport transport, Limits limits, MessageVersionCheck versions,
+    PeerQueue(NodeId peer, Transport transport, Limits limits,
             LongSupplier ids, long nowNanos) {
         this.peer = peer;
         this.transport = transport;
         this.limits = limits;
-        this.versions = versions;
         this.ids = ids;
         this.movedNanos = nowNanos;
     }
 
-    void add(Part part, boolean mayUsePieces) {
-        var queued = new Queued(part, mayUsePieces && part.bytes() > limits.entryBytesMax());
+    void add(Part part) {
+        var queued = new Queued(part, part.bytes() > limits.entryBytesMax());
         if (queued.publishedBytes() > 0 && publishedBytes > limits.peerMessagesBytesMax()) {
             if (!hasDropped)
                 log.warn("published messages for node {} are dropped, because {} bytes"
@@ -147,9 +145,8 @@ final class PeerQueue {
             movedNanos = nowNanos;
             if (next.isInPieces) {
                 transfer = new Transfer(ids.getAsLong(), next);
-                var offer = new PeerMessage.PieceOffer(transfer.id, transfer.frame.bytes());
-                versions.sending(offer);
-                transport.send(peer, offer);
+                transport.send(peer,
+ new PeerMessage.PieceOffer(transfer.id, transfer.frame.bytes()));
             } else {
                 replyBytes -= next.replyBytes();
                 transport.send(peer, next.part.message());

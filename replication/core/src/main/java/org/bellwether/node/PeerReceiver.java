@@ -1,10 +1,10 @@
 package org.bellwether.node;
 
+import org.bellwether.node.time.OlderLeaderWatch;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.RemovedException;
-import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.MemberHeaps;
@@ -16,7 +16,6 @@ import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Message;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 
@@ -24,15 +23,15 @@ import org.bellwether.transport.Transport;
 record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDriver driver,
         ClusterMonitor cluster, Writes writes, StateMaintenance maintenance, TermChanges terms,
         ClusterTime time, Broadcast broadcast, Waits waits, PeerSender sender,
-        MessageAssembler assembler, MemberHeaps heaps, Machine machine,
+        MessageAssembler assembler, MemberHeaps heaps, OlderLeaderWatch olderLeader,
         QueueMonitor queues, Redelivery redelivery,
-        MessageVersionCheck versions) implements Transport.Receiver {
+        PeerVersions versions) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
             if (!isRoutine(message)) timer.wake();
             timer.catchUp();
-            versions.received(message);
+            if (versions.received(from, message)) onUnderstood(from);
             cluster.heard(from, message);
             redelivery.failures().heard(from);
             switch (message) {
@@ -44,13 +43,11 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 case PeerMessage.Report report -> {
                     maintenance.divergence().reported(from, report);
                     terms.reported(from, report.versionMax());
-                    if (report.versionMax() >= RulesVersion.V5
-                            && machine.version() >= RulesVersion.V5)
-                        heaps.ask(driver.raft(), from);
                 }
                 case PeerMessage.OfNodes status -> {
                     cluster.received(driver.raft(), from, status);
                     time.received(driver.raft(), status);
+ olderLeader.received(from, status);
                 }
                 case PeerMessage.Integrity state -> maintenance.integrity().received(from, state);
                 case PeerMessage.OfClocks about -> time.wallClocks().received(from, about);
@@ -86,11 +83,14 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 case PeerMessage.Heaps known -> heaps.received(driver.raft(), from, known);
                 case PeerMessage.Withdrawal withdrawal -> writes.received(from, withdrawal);
                 case PeerMessage.ExecutionTimes times -> writes.received(from, times);
-                // Only earlier releases need it.
-                case PeerMessage.LeaderBusy _ -> {
-                }
             }
         });
+    }
+
+    /// Makes up for what this peer could not be sent so far.
+    private void onUnderstood(NodeId peer) {
+        time.wallClocks().linkOpened(peer);
+        context.scheduleTurn();
     }
 
     /// Returns whether the nodes of an idle cluster exchange such messages too.
@@ -134,7 +134,8 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
         onLinkChange(() -> {
             repliesLost(peer);
             assembler.linkClosed(peer);
-            terms.disconnected(peer);
+            versions.disconnected(peer);
+ terms.disconnected(peer);
             redelivery.failures().disconnected(peer);
             driver.handle(new Event.Disconnected(peer));
         });

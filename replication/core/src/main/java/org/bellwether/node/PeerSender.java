@@ -10,7 +10,6 @@ import org.bellwether.node.ReplySplitter.Part;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.node.writes.LegacyWrites;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 
@@ -33,15 +32,13 @@ final class PeerSender {
     private final Loop loop;
     private final Limits limits;
     private final NodeContext context;
-    private final LegacyWrites legacy;
-    private final MessageVersionCheck versions;
+    private final PeerVersions versions;
     private final Map<NodeId, PeerQueue> queues = new LinkedHashMap<>();
     private long lastId;
     private boolean isRetryScheduled;
 
     PeerSender(Transport transport, Platform platform, Limits limits, NodeContext context,
-            LegacyWrites legacy, MessageVersionCheck versions) {
-        this.legacy = legacy;
+ PeerVersions versions) {
         this.versions = versions;
         this.transport = transport;
         this.platform = platform;
@@ -51,7 +48,7 @@ final class PeerSender {
     }
 
     void send(NodeId to, PeerMessage message) {
-        versions.sending(message);
+        if (!versions.maySend(to, message)) return;
         switch (message) {
             case PeerMessage.Forward forward -> add(to, List.of(partOf(forward)));
             case PeerMessage.ForwardReply reply -> add(to, splitter().split(reply, roomBytes()));
@@ -87,21 +84,13 @@ final class PeerSender {
         return new Part(forward, bytes);
     }
 
-    /// Under version 4 of the rules, these limits keep each outcome within one frame.
     private ReplySplitter splitter() {
-        return new ReplySplitter(context.writeLimits().frameBytesMax(), limits.entryBytesMax(),
-                legacy);
-    }
-
-    /// Whether the rules in effect know [pieces][PeerMessage.OfPieces].
-    private boolean mayUsePieces() {
-        return context.writeLimits().frameBytesMax() > limits.frameBytesMax();
+        return new ReplySplitter(context.writeLimits().frameBytesMax(), limits.entryBytesMax());
     }
 
     /// Returns how many more bytes of replies may wait, for all nodes together.
     private long roomBytes() {
-        long room = limits.peerBufferBytesMax();
-        if (mayUsePieces()) room += context.writeLimits().batchBytesMax();
+        long room = (long) limits.peerBufferBytesMax() + context.writeLimits().batchBytesMax();
         for (var queue : queues.values())
             room -= queue.replyBytes();
         return room;
@@ -118,7 +107,7 @@ final class PeerSender {
     /// Whether so many replies are on their way that the leader should execute no further write. A
     /// peer that has stopped taking its replies does not count.
     boolean isCongested() {
-        if (queues.isEmpty() || !mayUsePieces()) return false;
+        if (queues.isEmpty()) return false;
         long bytes = 0;
         for (var queue : queues.values()) {
             if (queue.isMoving(loop.nanoTime())) bytes += queue.replyBytes();
@@ -142,9 +131,9 @@ final class PeerSender {
     private void add(NodeId to, List<Part> parts) {
         if (!transport.isLinked(to)) return;
         var queue = queues.computeIfAbsent(to,
-                _ -> new PeerQueue(to, transport, limits, versions, this::nextId, loop.nanoTime()));
+                _ -> new PeerQueue(to, transport, limits, this::nextId, loop.nanoTime()));
         for (var part : parts)
-            queue.add(part, mayUsePieces());
+            queue.add(part);
         sendWaiting();
     }
 

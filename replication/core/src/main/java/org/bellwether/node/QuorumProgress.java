@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.util.Objects;
 import org.bellwether.api.ClusterView;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
-import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
 /// Measures for how long this node has seen no progress of a quorum. That times the requests of
@@ -79,9 +77,6 @@ final class QuorumProgress {
         appliedIndex = applied;
         blockedWrite = blocked;
         freshAsOfNanos = freshAsOf;
-        if (progresses && raft.leads()
-                && (node.writes.isWaiting() || hasWork || node.context.awaitsReplies()))
-            tellOlderNodes(raft, elapsedNanos);
     }
 
     private boolean reachesLeader(Raft raft) {
@@ -105,16 +100,5 @@ final class QuorumProgress {
                 && !peer.troubles().contains(ClusterView.Trouble.SLOW_DISK)
                 && !peer.troubles().contains(ClusterView.Trouble.DISK_FULL)).count();
         return healthy > voters.size() / 2;
-    }
-
-    /// Releases before cluster version 8 extend their timeouts only by what the leader reports.
-    private void tellOlderNodes(Raft raft, long busyNanos) {
-        if (!node.executesOnLeader() || parts.state().machine().version() >= RulesVersion.V8)
-            return;
-        var news = new PeerMessage.LeaderBusy((int) Duration.ofNanos(busyNanos).toMillis());
-        for (var member : raft.membership().members()) {
-            if (!member.id().equals(parts.settings().self()) && node.heaps.isKnown(member.id()))
-                node.context.send(member.id(), news);
-        }
     }
 }

@@ -181,13 +181,13 @@ final class RaftDriver implements LogWriter.Owner {
     boolean propose(byte[] marker) {
         return terms.leading() != null && acceptsEntries()
                 && logWriter.hasRoomFor(LogStore.recordBytes(marker.length))
-                && writes.entryMaker().appendMarker(marker);
+                && writes.appendMarker(marker);
     }
 
     /// See [NodeContext#proposeRemoval].
     boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys) {
         return terms.leading() != null && acceptsEntries()
-                && writes.entryMaker().appendRemoval(stamp, rowKeys);
+                && writes.appendRemoval(stamp, rowKeys);
     }
 
     private boolean acceptsEntries() {

@@ -6,7 +6,6 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
-import org.bellwether.node.writes.LegacyWrites;
 import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Answer;
@@ -23,15 +22,13 @@ final class ReplySplitter {
 
     private final int outcomeBytesMax;
     private final int messageBytesMax;
-    private final LegacyWrites legacy;
 
     /// @param bytes at least the size of the message's frame
     record Part(PeerMessage message, long bytes) {}
 
     /// @param frameBytesMax   limit for a message with one outcome
     /// @param messageBytesMax limit for a message with several
-    ReplySplitter(int frameBytesMax, int messageBytesMax, LegacyWrites legacy) {
-        this.legacy = legacy;
+    ReplySplitter(int frameBytesMax, int messageBytesMax) {
         this.outcomeBytesMax = frameBytesMax - HEAD_BYTES - REPLY_BYTES;
         this.messageBytesMax = messageBytesMax;
     }
@@ -90,11 +87,6 @@ final class ReplySplitter {
         Outcome fit(Outcome outcome) {
             var sent = outcome;
             long size = PeerCodec.bytesOf(sent);
-            if (size > outcomeBytesMax && sent instanceof Outcome.Applied(var result, var at)) {
-                sent = new Outcome.Applied(
-                        legacy.shorten(result, size - outcomeBytesMax, outcomeBytesMax), at);
-                size = PeerCodec.bytesOf(sent);
-            }
             if (size > outcomeBytesMax) {
                 sent = dropped(outcome, size, "it is over the limit of " + outcomeBytesMax);
                 size = PeerCodec.bytesOf(sent);

@@ -1,5 +1,6 @@
 package org.bellwether.node;
 
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// this node wins an election, and drops it when the node steps down, so that no duty of a leader
 /// outlives its term.
 final class TermChanges {
+    private static final Duration NOTE_TIMEOUT = Duration.ofSeconds(10);
+
     private final NodeSettings settings;
     private final Platform platform;
     private final LocalState state;
@@ -81,7 +84,9 @@ final class TermChanges {
                 ? new LeaderTerm(leadership,
                         new MembershipChanges(settings, platform.ids(), state.storage(), context,
                                 events, voterRules, writes::membershipProposed),
-                        new MachineUpgrade(settings.self(), state.machine(), time, context), time,
+                        new MachineUpgrade(settings, raft, state.machine(), time, context,
+ (note, answered) -> writes.addOwn(note, NOTE_TIMEOUT, answered)),
+ time,
                         expired)
                 : null;
         writes.leaderChanged(raft, leading);
@@ -109,6 +114,10 @@ final class TermChanges {
     void onHeartbeat(Raft raft, long nowNanos) {
         leadership.onHeartbeat(raft, nowNanos);
         if (leading != null) leading.onHeartbeat(raft, nowNanos);
+    }
+
+    void stopBesideOlderRelease(Raft raft) {
+        if (leading != null) leading.stopBesideOlderRelease(raft);
     }
 
     /// Answers the callers of membership changes and transfers, because the node stops.

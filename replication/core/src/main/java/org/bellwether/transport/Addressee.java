@@ -10,12 +10,9 @@ public sealed interface Addressee {
         static final int TERM_MASK = (1 << 30) - 1;
     }
 
-    /// The write may be appended in any term. Only the first release sends such writes to a peer.
-    ///
-    /// @param hops how often the write has been forwarded
-    record AnyLeader(int hops) implements Addressee {
-        /// The addressee of a write that is still on the node of its client.
-        public static final Addressee UNSENT = new AnyLeader(0);
+    /// The write is still on the node of its client, and may be appended in any term.
+    enum Unsent implements Addressee {
+        UNSENT
     }
 
     static Addressee leaderOf(long term) {
@@ -24,11 +21,6 @@ public sealed interface Addressee {
 
     /// Whether this is a copy that a leader was sent, and not the one that its client waits for.
     default boolean isSent() {
-        return !(this instanceof AnyLeader(int hops)) || hops > 0;
-    }
-
-    /// Whether a follower that holds the write may forward it.
-    default boolean allowsForwarding(int hopsMax) {
-        return this instanceof AnyLeader(int hops) && hops < hopsMax;
+        return this instanceof LeaderOfTerm;
     }
 }

@@ -50,7 +50,6 @@ public final class PeerCodec {
     static final int PUBLISHED = 40;
     static final int HEALTH = 41;
     static final int HEALTHS = 42;
-    static final int CORRUPTION_REPORT = 43;
     static final int WAIT_REQUESTS = 44;
     static final int WAIT_REPLIES = 45;
     static final int FENCE_REQUEST = 46;
@@ -60,7 +59,6 @@ public final class PeerCodec {
     static final int PIECE_REQUEST = 51;
     static final int PIECE = 52;
     static final int HEAPS = 53;
-    static final int LEADER_BUSY = 54;
     static final int NOTICE = 55;
     static final int KEYS_READ = 56;
     static final int STOPPING = 57;
@@ -91,14 +89,12 @@ public final class PeerCodec {
     static final int TABLES_REPORT = 82;
     static final int DROP_PERMIT = 83;
 
-    /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
-    /// [PeerMessage.CorruptionReport] only to nodes that set it.
-    private static final int SUPPORTS_HEALTH = 1 << 16;
+    /// Releases up to 0.6.0 set further bits in the version field of a report.
+    private static final int VERSION_MASK = 0xffff;
     private static final int NODE_HEALTH_BYTES = 16 + 8 + 1;
     private static final int HEAP_BYTES = 16 + 8;
     private static final int LEASE_TIME_BYTES = 8 + 8 + 8;
-    /// Marks the addressee of a forward as a term. The first release reads it as too many hops, so it
-    /// does not forward the writes either.
+    /// Release 0.6.0 reads the addressee of a forward as a term only with this bit.
     private static final int TERM_FLAG = Addressee.LeaderOfTerm.TERM_MASK + 1;
 
     private static final int ACK_LEADER = 1;
@@ -200,7 +196,6 @@ public final class PeerCodec {
             case PeerMessage.Published published -> encodePublished(published);
             case PeerMessage.PublishedCount(long process, long messages) ->
                 finish(begin(32).u8(PUBLISHED_COUNT).i64(process).i64(messages), List.of());
-            // The first release takes a negative time for a fast disk.
             case PeerMessage.Health(int unsyncedMillis, boolean full, boolean starved, boolean hasWaitingClients, boolean hasHeadroom) -> {
                 var out = begin(32).u8(HEALTH).i32(starved ? ~unsyncedMillis : unsyncedMillis)
                         .bool(full);
@@ -239,8 +234,6 @@ public final class PeerCodec {
                 finish(begin(32).u8(CLOCK_REPLY).i64(id).i64(wallMillis), List.of());
             case PeerMessage.JobsReturned(var node, var text) ->
                 finish(begin(256).u8(JOBS_RETURNED).node(node).text(text), List.of());
-            case PeerMessage.CorruptionReport(var whose) ->
-                finish(begin(32).u8(CORRUPTION_REPORT).node(whose), List.of());
             case PeerMessage.WaitRequests requests ->
                 finish(WaitFields.write(begin(128).u8(WAIT_REQUESTS), requests), List.of());
             case PeerMessage.WaitReplies replies ->
@@ -266,10 +259,8 @@ public final class PeerCodec {
             case PeerMessage.WorkerRefused _ -> finish(begin(32).u8(WORKER_REFUSED), List.of());
             case PeerMessage.RequestDropped _ -> finish(begin(32).u8(REQUEST_DROPPED), List.of());
             case PeerMessage.Strained _ -> finish(begin(32).u8(STRAINED), List.of());
-            case PeerMessage.LeaderBusy(int millis) ->
-                finish(begin(32).u8(LEADER_BUSY).i32(millis), List.of());
             case PeerMessage.Report(int versionMax, var newest) -> {
-                var out = begin(64).u8(REPORT).i32(versionMax | SUPPORTS_HEALTH)
+                var out = begin(64).u8(REPORT).i32(versionMax)
                         .bool(newest != null);
                 if (newest != null)
                     writeTotals(MessageFields.write(out, newest.at()), newest.checksum());
@@ -295,15 +286,9 @@ public final class PeerCodec {
     private static int code(Addressee addressee) {
         return switch (addressee) {
             case Addressee.LeaderOfTerm(int termBits) -> TERM_FLAG | termBits;
-            case Addressee.AnyLeader(int hops) -> hops;
+            case Addressee.Unsent _ ->
+ throw new IllegalArgumentException("a forward must name a term");
         };
-    }
-
-    private static Addressee readAddressee(FieldReader in) {
-        int code = in.i32();
-        return code >= TERM_FLAG
-                ? Addressee.leaderOf(code - TERM_FLAG)
-                : new Addressee.AnyLeader(code);
     }
 
     private static Frame encodeLeaseTimes(PeerMessage.LeaseTimes leases) {
@@ -407,7 +392,7 @@ public final class PeerCodec {
     private static PeerMessage read(FieldReader in, Payloads payloads) {
         int type = in.u8();
         return switch (type) {
-            case FORWARD -> new PeerMessage.Forward(in.i64(), readAddressee(in),
+            case FORWARD -> new PeerMessage.Forward(in.i64(), Addressee.leaderOf(in.i32()),
                     in.i32(), readAck(in), readPayloads(in, payloads),
                     in.isAtEnd() ? PeerMessage.Forward.NO_RECEIPTS : in.natural(),
                     in.isAtEnd()
@@ -444,7 +429,6 @@ public final class PeerCodec {
             case PING -> new PeerMessage.Ping(in.natural());
             case PONG -> new PeerMessage.Pong(in.natural(),
                     new PeerMessage.Vitals(in.i32(), in.i32(), in.i32(), in.i32()));
-            case CORRUPTION_REPORT -> new PeerMessage.CorruptionReport(in.node());
             case WAIT_REQUESTS -> WaitFields.readRequests(in);
             case WAIT_REPLIES -> WaitFields.readReplies(in);
             case PUBLISHED -> readPublished(in, payloads, null, 0);
@@ -478,14 +462,13 @@ public final class PeerCodec {
             case KEYS_READ -> new PeerMessage.KeysRead(readPayload(in, payloads));
             case QUEUES_REQUEST -> new PeerMessage.QueuesRequest(in.i64());
             case QUEUES_REPLY -> new PeerMessage.QueuesReply(in.i64(), readPayload(in, payloads));
-            case LEADER_BUSY -> new PeerMessage.LeaderBusy(in.i32());
             default ->
                 new PeerMessage.Consensus(MessageFields.read(type, in, payloads));
         };
     }
 
     private static PeerMessage readReport(FieldReader in) {
-        int version = in.i32() & ~SUPPORTS_HEALTH;
+        int version = in.i32() & VERSION_MASK;
         if (version < 1) throw new IllegalArgumentException("a report without a version");
         return new PeerMessage.Report(version,
                 in.bool() ? readMarkerChecksum(in) : null);

@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /// All messages between nodes.
 public sealed interface PeerMessage {
-    /// Returns the first cluster version in which every node can read this message, with the fields
-    /// that it has. Neither this interface nor a family gives a default, which a new message would
-    /// inherit unnoticed.
-    int firstVersion();
+    /// Returns the first served cluster version in which every node can read this message, with the
+    /// fields that it has. A message that the previous release does not know overrides this.
+    default int firstVersion() {
+        return RulesVersion.FLOOR;
+    }
 
     /// Whether a node may send this message in a cluster of that version.
     default boolean isKnownIn(int clusterVersion) {
@@ -29,19 +30,7 @@ public sealed interface PeerMessage {
     }
 
     /// A Raft message. It may be lost, duplicated, delayed and reordered without harm.
-    record Consensus(Message message) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return switch (message) {
-                case Message.VoteRequest _, Message.VoteReply _ -> RulesVersion.V1;
-                case Message.Append _, Message.Committed _ -> RulesVersion.V1;
-                case Message.AppendAck _, Message.AppendReject _ -> RulesVersion.V1;
-                case Message.Heartbeat _, Message.HeartbeatReply _ -> RulesVersion.V1;
-                case Message.ReadRequest _, Message.ReadReply _ -> RulesVersion.V1;
-                case Message.SnapshotOffer _, Message.TimeoutNow _ -> RulesVersion.V1;
-            };
-        }
-    }
+    record Consensus(Message message) implements PeerMessage {}
 
     /// Writes that a node forwards to the leader. The sender never repeats this message. A write that is
     /// answered with [Outcome.NotLeader] was not appended, and may be forwarded again.
@@ -52,7 +41,7 @@ public sealed interface PeerMessage {
     /// @param ack           the acknowledgement that all callers requested
     /// @param commands      encoded separately, as in the log
     /// @param oldestUnanswered the sender has all outcomes of the forwards before this ID; or
-    ///                      [#NO_RECEIPTS], which it is before version 6 of the rules
+    ///                      [#NO_RECEIPTS], as for a change of the membership
     /// @param seenMillis    the cluster's elapsed time at which the sender last saw all clients of
     ///                      these writes; or [#UNSEEN], which it is before version 10
     record Forward(long id, Addressee addressee, int timeoutMillis, Ack ack,
@@ -61,7 +50,7 @@ public sealed interface PeerMessage {
         public static final long NO_RECEIPTS = 0;
         public static final long UNSEEN = Long.MAX_VALUE;
 
-        /// From version 8 of the rules, a forward that wants receipts has one for each command.
+        /// A forward that wants receipts has one for each command.
         /// See [org.bellwether.api.PatientCaller].
         public record Caller(boolean isPatient, long pipelineId) {}
 
@@ -94,32 +83,20 @@ public sealed interface PeerMessage {
 
         @Override
         public int firstVersion() {
-            if (seenMillis != UNSEEN) return RulesVersion.V10;
-            if (!callers.isEmpty()) return RulesVersion.V8;
-            return wantsReceipts() ? RulesVersion.V6 : RulesVersion.V1;
+            return seenMillis == UNSEEN ? RulesVersion.FLOOR : RulesVersion.V10;
         }
     }
 
     /// Outcomes of the writes in a [Forward], in any order, each as soon as it is known.
     ///
     /// @param id the ID of the forward
-    record ForwardReply(long id, List<Answer> answers) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V1;
-        }
-    }
+    record ForwardReply(long id, List<Answer> answers) implements PeerMessage {}
 
     /// @param index position of the command in the forward
     record Answer(int index, Outcome outcome) {}
 
     /// Asks the leader to drop these writes of a [Forward], unless it has begun to execute them.
-    record Withdrawal(long id, List<Integer> indexes) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V8;
-        }
-    }
+    record Withdrawal(long id, List<Integer> indexes) implements PeerMessage {}
 
     /// Asks which writes of a [Forward] are still wanted, because it has arrived late.
     ///
@@ -141,12 +118,7 @@ public sealed interface PeerMessage {
 
     /// The time that the leader has spent on writes of a [Forward] that names its callers. It
     /// leaves with their entry, because a receipt can answer a caller before the reply does.
-    record ExecutionTimes(long id, List<ExecutionTime> times) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V8;
-        }
-    }
+    record ExecutionTimes(long id, List<ExecutionTime> times) implements PeerMessage {}
 
     /// @param index position of the command in the forward
     /// @param step  position in that command, if it is a sequence
@@ -154,20 +126,10 @@ public sealed interface PeerMessage {
 
     /// Asks the leader of a term to accept no more of the sender's forwards and sessions with these
     /// IDs.
-    record FenceRequest(long term, long firstId, long lastId) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V6;
-        }
-    }
+    record FenceRequest(long term, long firstId, long lastId) implements PeerMessage {}
 
     /// @param logEnd no later entry has a write that the fence covers
-    record FenceReply(long lastId, Position logEnd) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V6;
-        }
-    }
+    record FenceReply(long lastId, Position logEnd) implements PeerMessage {}
 
     /// Messages about the state of nodes.
     sealed interface OfNodes extends PeerMessage {}
@@ -175,15 +137,9 @@ public sealed interface PeerMessage {
     /// The state of all nodes, as the leader sees it.
     ///
     /// @param verdict       null if there is none, or if the leader's own tables differ from it
-    /// @param elapsedMillis the time that has passed, as in [org.bellwether.storage.Stamp]; 0 before version 4 of the state
-    ///                      machine's rules, because the first release cannot read it
+    /// @param elapsedMillis the time that has passed, as in [org.bellwether.storage.Stamp]; 0 if it is unknown
     record StatusBroadcast(long term, long commitIndex, List<NodeStatus> nodes,
-            @Nullable MajorityChecksum verdict, long elapsedMillis) implements OfNodes {
-        @Override
-        public int firstVersion() {
-            return elapsedMillis > 0 ? RulesVersion.V4 : RulesVersion.V1;
-        }
-    }
+            @Nullable MajorityChecksum verdict, long elapsedMillis) implements OfNodes {}
 
     /// Regular report of a node to its leader.
     ///
@@ -191,20 +147,14 @@ public sealed interface PeerMessage {
     /// @param newest     checksum of the node's tables at the last marker; null if it has applied no marker since its
     ///                   start
     record Report(int versionMax,
-            @Nullable MarkerChecksum newest) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V1;
-        }
-    }
+            @Nullable MarkerChecksum newest) implements PeerMessage {}
 
     /// The state of the sender, for the leader.
     ///
     /// @param unsyncedMillis how long the oldest unsynced write has been waiting; 0 if there is none
     /// @param full           whether the node accepts only writes for which space is reserved
     /// @param starved        whether the node gets too little processor time
-    /// @param hasWaitingClients whether clients wait for admission; only under version 8 of the
-    ///                          rules
+    /// @param hasWaitingClients whether clients wait for admission
     /// @param hasHeadroom    whether its disk is far from full; only under version 10
     record Health(int unsyncedMillis, boolean full, boolean starved,
             boolean hasWaitingClients, boolean hasHeadroom) implements OfNodes {
@@ -214,18 +164,12 @@ public sealed interface PeerMessage {
 
         @Override
         public int firstVersion() {
-            if (hasHeadroom) return RulesVersion.V10;
-            return hasWaitingClients ? RulesVersion.V8 : RulesVersion.V1;
+            return hasHeadroom ? RulesVersion.V10 : RulesVersion.FLOOR;
         }
     }
 
     /// Problems of all nodes, as the leader sees them.
-    record Healths(List<Seen> nodes) implements OfNodes {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V1;
-        }
-    }
+    record Healths(List<Seen> nodes) implements OfNodes {}
 
     /// @param lagBytes size of the entries that the node has not applied; -1 if unknown
     record Seen(NodeId node, long lagBytes, Set<Trouble> troubles,
@@ -237,20 +181,10 @@ public sealed interface PeerMessage {
     }
 
     /// Asks for a [Pong] at once.
-    record Ping(long tick) implements OfNodes {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V7;
-        }
-    }
+    record Ping(long tick) implements OfNodes {}
 
     /// @param tick of the ping
-    record Pong(long tick, Vitals vitals) implements OfNodes {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V7;
-        }
-    }
+    record Pong(long tick, Vitals vitals) implements OfNodes {}
 
     /// A node's measurements of its links and its last syncs. Each figure may be [#UNKNOWN].
     ///
@@ -262,15 +196,6 @@ public sealed interface PeerMessage {
         public static final Vitals NONE = new Vitals(UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN);
     }
 
-    /// The tables of this node do not match their checksum, as another node found when it fetched them. Only the first
-    /// release sends this message. Now the sender of a snapshot notices it.
-    record CorruptionReport(NodeId node) implements OfNodes {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V1;
-        }
-    }
-
     /// The state of the sender's data and scrub. It goes to all nodes, because each may
     /// lead next.
     record Integrity(NodeIntegrity state) implements PeerMessage {
@@ -278,7 +203,7 @@ public sealed interface PeerMessage {
         public int firstVersion() {
             return state.tables() == NodeIntegrity.TableState.DROPPED
                     ? RulesVersion.V10
-                    : RulesVersion.V9;
+                    : RulesVersion.FLOOR;
         }
     }
 
@@ -307,20 +232,10 @@ public sealed interface PeerMessage {
     sealed interface OfClocks extends PeerMessage {}
 
     /// Asks for a [ClockReply] at once.
-    record ClockRequest(long id) implements OfClocks {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V9;
-        }
-    }
+    record ClockRequest(long id) implements OfClocks {}
 
     /// @param id of the request
-    record ClockReply(long id, long wallMillis) implements OfClocks {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V9;
-        }
-    }
+    record ClockReply(long id, long wallMillis) implements OfClocks {}
 
     /// The checksum of a node's tables after a marker.
     record MarkerChecksum(Position at, TableChecksum checksum) {}
@@ -332,66 +247,36 @@ public sealed interface PeerMessage {
 
     /// A published message for the subscribers of the receiving node. It may be lost.
     ///
-    /// @param count      includes this message; null before version 7 of the rules
+    /// @param count      includes this message; null from a node of 0.6.0 that is catching up
     /// @param afterIndex the entry whose messages come first; 0 for none
     record Published(byte[] channel, byte[] message, @Nullable PublishedCount count,
             long afterIndex) implements PeerMessage {
         public Published(byte[] channel, byte[] message) {
             this(channel, message, null, 0);
         }
-
-        @Override
-        public int firstVersion() {
-            return count == null ? RulesVersion.V1 : RulesVersion.V7;
-        }
     }
 
     /// How many messages the sender has published.
     ///
     /// @param process differs after each start of the sender
-    record PublishedCount(long process, long messages) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V7;
-        }
-    }
+    record PublishedCount(long process, long messages) implements PeerMessage {}
 
     /// See [org.bellwether.api.NodeLinks].
-    record Notice(byte[] content) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V5;
-        }
-    }
+    record Notice(byte[] content) implements PeerMessage {}
 
     /// The keys that a replica has read, for the leader's choice of those to evict.
     ///
     /// @param hashes four bytes for each read
-    record KeysRead(byte[] hashes) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V5;
-        }
-    }
+    record KeysRead(byte[] hashes) implements PeerMessage {}
 
     /// Messages about the figures of job queues.
     sealed interface OfQueues extends PeerMessage {}
 
     /// Asks the leader for its report.
-    record QueuesRequest(long id) implements OfQueues {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V7;
-        }
-    }
+    record QueuesRequest(long id) implements OfQueues {}
 
     /// @param id of the request
-    record QueuesReply(long id, byte[] report) implements OfQueues {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V7;
-        }
-    }
+    record QueuesReply(long id, byte[] report) implements OfQueues {}
 
     /// Messages about calls that wait for elements (ADR 17).
     sealed interface OfWaits extends PeerMessage {}
@@ -402,22 +287,12 @@ public sealed interface PeerMessage {
     /// @param sequence   counts the messages of the session from 0
     /// @param isComplete whether all calls have entered that the sender had at the start of the session
     /// @param term       in which the leader may perform the calls, with receipts; 0 for any term and no
-    ///                   receipts, as before version 6 of the rules
+    ///                   receipts, as for the leader's own calls
     record WaitRequests(long session, long sequence, boolean isComplete,
-            List<WaitRequest> requests, long term) implements OfWaits {
-        @Override
-        public int firstVersion() {
-            return term == 0 ? RulesVersion.V4 : RulesVersion.V6;
-        }
-    }
+            List<WaitRequest> requests, long term) implements OfWaits {}
 
     /// @param session of the requests
-    record WaitReplies(long session, List<WaitReply> replies) implements OfWaits {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V4;
-        }
-    }
+    record WaitReplies(long session, List<WaitReply> replies) implements OfWaits {}
 
     /// Messages that carry a [Forward], [ForwardReply] or [WaitReplies] of any size: its encoded
     /// frame, in pieces. The receiver controls the speed.
@@ -427,107 +302,44 @@ public sealed interface PeerMessage {
     ///
     /// @param id    identifies the message; the sender never uses it again
     /// @param bytes size of its frame
-    record PieceOffer(long id, int bytes) implements OfPieces {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V5;
-        }
-    }
+    record PieceOffer(long id, int bytes) implements OfPieces {}
 
     /// Lets the sender go on. The receiver repeats it at each heartbeat.
     ///
     /// @param untilBytes how much of the frame may be sent in all; 0 while the receiver has no
     ///                   memory for it
-    record PieceRequest(long id, int untilBytes) implements OfPieces {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V5;
-        }
-    }
+    record PieceRequest(long id, int untilBytes) implements OfPieces {}
 
     /// The next bytes of an offered frame.
-    record Piece(long id, int offset, byte[] content) implements OfPieces {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V5;
-        }
-    }
+    record Piece(long id, int offset, byte[] content) implements OfPieces {}
 
     /// The sizes of heaps in bytes. A node tells the leader its own, and the leader replies with
     /// all that it knows.
-    record Heaps(Map<NodeId, Long> bytes) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V5;
-        }
-    }
-
-    /// The leader has spent this time on earlier writes since its last such message.
-    record LeaderBusy(int millis) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V5;
-        }
-    }
+    record Heaps(Map<NodeId, Long> bytes) implements PeerMessage {}
 
     /// The last message on a connection whose link continues on a renewed one. It stays within the
     /// transport.
-    record LinkRenewed() implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V7;
-        }
-    }
+    record LinkRenewed() implements PeerMessage {}
 
     /// The sender asks whether it may stop, or consents to the receiver's stop.
-    record PlannedStop(boolean isConsent) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V7;
-        }
-    }
+    record PlannedStop(boolean isConsent) implements PeerMessage {}
 
     /// An event of redelivery, for the log of each node.
     ///
     /// @param node whose clients had popped the jobs
-    record JobsReturned(NodeId node, String text) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V8;
-        }
-    }
+    record JobsReturned(NodeId node, String text) implements PeerMessage {}
 
     /// Workers of Celery have recorded the jobs with these tags.
-    record JobsRecorded(List<Long> tags) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V8;
-        }
-    }
+    record JobsRecorded(List<Long> tags) implements PeerMessage {}
 
     /// Names jobs that return because their reply was late, or that have been delivered since.
-    record LateJobs(List<Long> hashes, boolean areDelivered) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V9;
-        }
-    }
+    record LateJobs(List<Long> hashes, boolean areDelivered) implements PeerMessage {}
 
     /// The sender is about to stop as planned.
-    record Stopping() implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V6;
-        }
-    }
+    record Stopping() implements PeerMessage {}
 
     /// The sender has dropped a request with which a worker may have recorded its job.
-    record RequestDropped() implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V6;
-        }
-    }
+    record RequestDropped() implements PeerMessage {}
 
     /// The leader has had no space for a write with which a worker may secure its job.
     record WorkerRefused() implements PeerMessage {
@@ -537,22 +349,11 @@ public sealed interface PeerMessage {
         }
     }
 
-    /// The sender may pause, because it holds large requests or is throttled. A leader sends this
-    /// from version 6 of the rules, and a follower from version 8.
-    record Strained() implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V6;
-        }
-    }
+    /// The sender may pause, because it holds large requests or is throttled.
+    record Strained() implements PeerMessage {}
 
     /// The leader of this term has handed over, and executes no more renewals.
-    record LeaseTimes(long term, List<LeaseTime> times) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V6;
-        }
-    }
+    record LeaseTimes(long term, List<LeaseTime> times) implements PeerMessage {}
 
     /// @param serial tells the lease from others with the same ID
     record LeaseTime(long id, long serial, long leftMillis) {}
@@ -564,12 +365,7 @@ public sealed interface PeerMessage {
     /// controls the speed. It repeats the request if there is no response.
     ///
     /// @param transfer identifies the transfer; the sender never uses it again
-    record SnapshotRequest(long transfer, int part) implements OfSnapshot {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V1;
-        }
-    }
+    record SnapshotRequest(long transfer, int part) implements OfSnapshot {}
 
     /// The first response of a transfer.
     ///
@@ -577,7 +373,7 @@ public sealed interface PeerMessage {
     record SnapshotBegin(long transfer, SnapshotHead head, long bytes) implements OfSnapshot {
         @Override
         public int firstVersion() {
-            return bytes > 0 ? RulesVersion.V10 : RulesVersion.V1;
+            return bytes > 0 ? RulesVersion.V10 : RulesVersion.FLOOR;
         }
     }
 
@@ -592,20 +388,10 @@ public sealed interface PeerMessage {
     /// @param rows rows in key order, from a [org.bellwether.storage.SliceEncoder]
     /// @param last whether this is the last slice
     record SnapshotSlice(long transfer, int part, boolean last,
-            byte[] rows) implements OfSnapshot {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V1;
-        }
-    }
+            byte[] rows) implements OfSnapshot {}
 
     /// The sender does not have the snapshot any more; the receiver must start a new transfer.
-    record SnapshotGone(long transfer) implements OfSnapshot {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V1;
-        }
-    }
+    record SnapshotGone(long transfer) implements OfSnapshot {}
 
     /// @param sinceMillis time since the leader last heard from the node; -1 if never
     /// @param catchUp     null if the node is not far behind

@@ -27,7 +27,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.membership.CaughtUpTimes;
 import org.bellwether.raft.Membership;
@@ -104,37 +103,34 @@ class EventsTest {
 
     @Test
     void restartRepeatsMembershipEventsWithoutTimes() throws Exception {
-        // With version 1 there is no event about a raised version.
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT,
-                1)) {
+        try (var cluster = new LocalCluster(folder, 1)) {
             var first = cluster.leader();
             var second = cluster.join(first, "n2");
             await(first, Kind.NODE_PROMOTED);
-            assertEquals(List.of(Kind.LEADER_ELECTED, Kind.NODE_JOINED, Kind.NODE_PROMOTED),
-                    kinds(first));
-            long last = 0;
+            assertEquals(List.of(Kind.LEADER_ELECTED, Kind.STATE_MACHINE_RAISED, Kind.NODE_JOINED,
+ Kind.NODE_PROMOTED), kinds(first));
+ long last = 0;
             for (var event : events(first, 0)) {
                 assertEquals(++last, event.number());
                 var time = timeOf(event);
                 assertTrue(time.toEpochMilli() > LocalCluster.WALL_ORIGIN, event.toString());
             }
-            assertEquals(second.self.id(), events(first, 1).getFirst().node());
+            assertEquals(second.self.id(), events(first, 2).getFirst().node());
             assertEquals(List.of("2 voters: the loss of either stops writes"),
                     first.store.cluster().join().warnings());
 
             apply(first, new Command.SetVoters(1));
             await(first, Kind.NODE_DEMOTED);
             assertEquals(List.of(Kind.VOTERS_TARGET_CHANGED, Kind.NODE_DEMOTED),
-                    kinds(first).subList(3, 5));
+                    kinds(first).subList(4, 6));
             assertEquals(List.of(), first.store.cluster().join().warnings());
             // Otherwise the node would correct its address.
             second.stop();
             apply(first, new Command.Move(second.self.id(), second.self.peer(),
                     new Address("elsewhere", 80)));
-            assertTrue(events(first, 5).getFirst().text().contains("elsewhere:80"));
+            assertTrue(events(first, 6).getFirst().text().contains("elsewhere:80"));
             apply(first, new Command.Remove(second.self.id()));
-            assertEquals(List.of(Kind.NODE_MOVED, Kind.NODE_REMOVED), kinds(first).subList(5, 7));
+            assertEquals(List.of(Kind.NODE_MOVED, Kind.NODE_REMOVED), kinds(first).subList(6, 8));
 
             first.stop();
             var again = cluster.start(first.self);
@@ -145,7 +141,7 @@ class EventsTest {
                 assertEquals(event.kind() != Kind.LEADER_ELECTED, event.time() == null,
                         event.toString());
             }
-            assertEquals(7, events(again, 0).size());
+            assertEquals(8, events(again, 0).size());
         }
     }
 

@@ -1,5 +1,11 @@
 package org.bellwether.node;
 
+import java.io.IOException;
+import org.bellwether.machine.CommandCodec;
+import org.bellwether.machine.Payload;
+import org.bellwether.raft.Position;
+import org.bellwether.storage.Stamp;
+import org.bellwether.raft.Entry;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -33,7 +39,6 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.api.Versioned;
 import org.bellwether.disk.FolderDisk;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -66,6 +71,8 @@ public final class LocalCluster implements AutoCloseable {
     /// for that timeout chooses another.
     public static final ClusterConfig STEADY = ClusterConfig.DEFAULT
             .withElectionTimeout(Duration.ofSeconds(15));
+    /// The key and the value of the write in a cluster [#belowFloor].
+    public static final Bytes OLD_KEY = Bytes.utf8("old");
     static final long WALL_ORIGIN = 1_700_000_000_000L;
     private static final LogConfig LOG_CONFIG = new LogConfig(1 << 20, 0, 1 << 18);
 
@@ -86,7 +93,7 @@ public final class LocalCluster implements AutoCloseable {
     long heapBytes = Long.MAX_VALUE;
 
     /// Called for each node before it starts.
-    volatile Consumer<RunningNode> beforeStart = _ -> {
+    public volatile Consumer<RunningNode> beforeStart = _ -> {
     };
     volatile CommitFault initialCommitFault = CommitFault.NONE;
     public volatile WrongTablesArchive wrongTablesArchive = (_, _) -> "nowhere";
@@ -124,7 +131,7 @@ public final class LocalCluster implements AutoCloseable {
                     initialCommitFault);
             this.transport = new FaultyTransport(network.transport(self.id(), loop));
             var random = new SplittableRandom();
-            this.machine = new Machine(storage, calls, LegacyRules.ALL, machineVersion,
+            this.machine = new Machine(storage, calls, machineVersion,
                     Limits.DEFAULT);
             this.node = new Node(
                     new NodeParts(
@@ -137,8 +144,7 @@ public final class LocalCluster implements AutoCloseable {
                                     machine,
                                     storage),
                             transport, halted::complete,
-                            (view, head) -> wrongTablesArchive.keep(view, head),
-                            LegacyRules.ALL, ReplaceableParts.standard()));
+                            (view, head) -> wrongTablesArchive.keep(view, head), ReplaceableParts.standard()));
             this.store = new StoreFutures(node.store(), loop, Runnable::run);
             node.runScripts(ScriptExecutionTest::run);
             beforeStart.accept(this);
@@ -288,8 +294,33 @@ public final class LocalCluster implements AutoCloseable {
                     new Address("memory", i), new Address("memory", 100 + i)));
         }
         this.membership = new Membership(new ClusterId(new UUID(1, 2)), members);
-        for (var member : members)
-            start(member);
+        for (var member : members) {
+            if (machineVersion < RulesVersion.FLOOR) createOldLog(member); else start(member);
+        }
+    }
+
+    /// Returns a stopped cluster whose logs have a version below the floor, and one write.
+    public static LocalCluster belowFloor(Path folder, int nodes, int version) throws Exception {
+        var cluster = new LocalCluster(folder, nodes, STEADY, MaintenanceConfig.DEFAULT, version);
+        cluster.machineVersion = RulesVersion.NEWEST;
+        return cluster;
+    }
+
+    private void createOldLog(Member member) throws IOException {
+        var now = new Stamp(wallMillis(), machineVersion < RulesVersion.V4 ? 0 : wallMillis());
+        var put = CommandCodec.encode(new Command.Put(OLD_KEY, OLD_KEY));
+        try (var disk = new FolderDisk(folder.resolve(member.name()))) {
+            SegmentedLog.create(disk, LOG_CONFIG, new Identity(member.id(), membership.cluster()),
+                    List.of(membership.bootstrapEntry(),
+                            Entry.of(new Position(1, 2), Entry.Kind.COMMANDS,
+                                    Payload.upgrade(machineVersion, now)),
+                            Entry.of(new Position(1, 3), Entry.Kind.COMMANDS,
+                                    Payload.of(now, List.of(put)))));
+        }
+    }
+
+    public List<Member> founders() {
+        return membership.members();
     }
 
     private static long monotonicMillis() {

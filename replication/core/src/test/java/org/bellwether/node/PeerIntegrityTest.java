@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
@@ -9,15 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.Command;
 import org.bellwether.checks.NodeIntegrity;
 import org.bellwether.checks.NodeIntegrity.TableState;
 import org.bellwether.checks.ScrubStatus;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.integrity.PeerIntegrity;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,26 +73,6 @@ class PeerIntegrityTest {
                         () -> ask(node, known -> Optional.ofNullable(known.of(id)))
                                 .equals(repaired));
             }
-        }
-    }
-
-    /// A node stops if it sends the message in an older cluster.
-    @Test
-    void beforeVersion9_aNodeKnowsOnlyItself() throws Exception {
-        try (var cluster = new LocalCluster(dir, 3, LocalCluster.STEADY, MaintenanceConfig.DEFAULT,
-                RulesVersion.V8)) {
-            var leader = cluster.leader();
-            var replica = cluster.replica();
-            cluster.awaitReady();
-            var repaired = ClusterEvent.Kind.STATE_REPAIRED;
-
-            replica.addWrongRow();
-            write(cluster);
-            Await.eagerly("a repair", () -> !replica.events(repaired).isEmpty());
-
-            assertTrue(knows(replica, replica));
-            assertFalse(knows(leader, replica));
-            assertFalse(knows(replica, leader));
         }
     }
 }

@@ -26,7 +26,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.api.ScriptRecord;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
@@ -187,9 +186,6 @@ public class ScriptExecutionTest {
                 var filler = new Command.Put(Bytes.utf8("filler"), Bytes.wrap(new byte[200_000]));
                 Await.eagerly("a refused write",
                         () -> node.store.write(filler, TIMEOUT).join() instanceof Outcome.Refused);
-                assertRefusedForSpace(node.store
-                        .write(new Command.SetScripts(ScriptRecord.NONE.next(KEY)), TIMEOUT)
-                        .join());
             } else {
                 node.storage.lacksRoom = true;
             }
@@ -203,61 +199,10 @@ public class ScriptExecutionTest {
         }
     }
 
-    private static long liveHeapBytes() {
-        System.gc();
-        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
-    }
-
     @Test
     void scriptsWaitForTheFirstRulesOfANewCluster() throws Exception {
         try (var cluster = new LocalCluster(folder, 1)) {
-            var store = new Command.SetScripts(ScriptRecord.NONE.next(Bytes.utf8("script")));
-            assertInstanceOf(Outcome.Applied.class,
-                    cluster.nodes().getFirst().store.write(store, TIMEOUT).join());
-        }
-    }
-
-    /// Each change of the scripts is a membership with all of them.
-    @Test
-    void earlierVersionsOfTheScriptsTakeNoMemory_alsoAfterARestart() throws Exception {
-        int changes = 100;
-        int bytes = Limits.SCRIPTS_BYTES_MAX / 2;
-        try (var cluster = new LocalCluster(folder, 1)) {
-            cluster.awaitReady();
-            var node = cluster.leader();
-            long heapMax = liveHeapBytes() + (long) changes * bytes / 2;
-            var scripts = ScriptRecord.NONE;
-            for (int i = 0; i < changes; i++) {
-                scripts = scripts.next(Bytes.wrap(new byte[bytes + i]));
-                node.store.write(new Command.SetScripts(scripts), TIMEOUT).join().orThrow();
-            }
-            assertTrue(liveHeapBytes() < heapMax);
-            node.stop();
-            cluster.start(node.self);
-            cluster.awaitReady();
-            assertTrue(liveHeapBytes() < heapMax);
-            var restarted = cluster.leader();
-            assertEquals(scripts,
-                    CompletableFuture.supplyAsync(restarted.node.store()::scripts, restarted.loop)
-                            .join());
-        }
-    }
-
-    @Test
-    void scriptsAreKnownOnEveryNode_alsoAfterARestart() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
-            cluster.awaitReady();
-            var first = ScriptRecord.NONE.next(Bytes.wrap(new byte[Limits.SCRIPTS_BYTES_MAX / 4]));
-            var replica = cluster.replica();
-            replica.store.write(new Command.SetScripts(first), TIMEOUT).join().orThrow();
-            assertInstanceOf(Outcome.Refused.class, replica.store
-                    .write(new Command.SetScripts(ScriptRecord.NONE.next(KEY)), TIMEOUT).join());
-            replica.stop();
-            cluster.start(replica.self);
-            Await.eagerly("the scripts on every node", () -> cluster.nodes().stream()
-                    .allMatch(
-                            at -> CompletableFuture.supplyAsync(at.node.store()::scripts, at.loop)
-                                    .join().equals(first)));
+            assertEquals(1, numberIn(send(cluster.nodes().getFirst(), "add").join()));
         }
     }
 }

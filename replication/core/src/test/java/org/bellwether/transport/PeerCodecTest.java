@@ -42,16 +42,11 @@ class PeerCodecTest {
         assertTrue(kinds.containsAll(kindsOf(Message.class)));
     }
 
-    /// The last type of release 0.4.0 is `PONG`, that of 0.5.0 `JOBS_RECORDED`, and that of 0.6.0
-    /// `LATE_JOBS`.
+    /// The last type of release 0.6.0 is `LATE_JOBS`.
     @Test
     void newMessageClaimsNoReleasedVersion() {
         for (var message : new RandomMessages(1, 1).peerMessages()) {
             int type = PeerCodec.encode(message).toBytes()[PeerCodec.PREFIX_BYTES] & 0xff;
-            assertTrue(type <= PeerCodec.PONG || !message.isKnownIn(RulesVersion.V7),
-                    message::toString);
-            assertTrue(type <= PeerCodec.JOBS_RECORDED || !message.isKnownIn(RulesVersion.V8),
-                    message::toString);
             assertTrue(type <= PeerCodec.LATE_JOBS || !message.isKnownIn(RulesVersion.V9),
                     message::toString);
         }

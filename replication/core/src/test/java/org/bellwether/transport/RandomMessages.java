@@ -75,7 +75,7 @@ final class RandomMessages {
         for (var message : messages())
             all.add(new PeerMessage.Consensus(message));
         all.add(new PeerMessage.Forward(random.nextLong(),
-                new Addressee.AnyLeader(1 + random.nextInt(3)),
+                Addressee.leaderOf(natural()),
                 random.nextInt(60_000), oneOf(List.of(Ack.values())), list(this::payload),
                 random.nextInt(2) * natural()));
         all.add(new PeerMessage.Forward(random.nextLong(), Addressee.leaderOf(1), 1, Ack.QUORUM,
@@ -106,7 +106,6 @@ final class RandomMessages {
         all.add(new PeerMessage.Ping(natural()));
         all.add(new PeerMessage.Pong(natural(), new PeerMessage.Vitals(random.nextInt(),
                 random.nextInt(), random.nextInt(), random.nextInt())));
-        all.add(new PeerMessage.CorruptionReport(node()));
         all.add(new PeerMessage.SnapshotRequest(random.nextLong(), random.nextInt(1_000)));
         all.add(new PeerMessage.SnapshotBegin(random.nextLong(), new SnapshotHead(natural(),
                 Entry.of(position(), Entry.Kind.MEMBERSHIP, payload()), metadata()), natural()));
@@ -121,7 +120,6 @@ final class RandomMessages {
                         random.nextInt(60_000)))));
         all.add(new PeerMessage.Withdrawal(random.nextLong(), List.of(random.nextInt(9))));
         all.add(new PeerMessage.JobsReturned(new NodeId(new UUID(1, random.nextLong())), "jobs"));
-        all.add(new PeerMessage.LeaderBusy(random.nextInt(60_000)));
         all.add(new PeerMessage.LateJobs(List.of(random.nextLong()), random.nextBoolean()));
         all.add(new PeerMessage.JobsRecorded(List.of(random.nextLong())));
         all.add(new PeerMessage.Integrity(new NodeIntegrity(

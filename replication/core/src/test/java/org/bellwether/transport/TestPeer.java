@@ -21,8 +21,7 @@ public abstract class TestPeer implements Transport.Receiver, AutoCloseable {
     public static final Duration HANG = Duration.ofSeconds(60);
     /// Small enough to reach every limit quickly.
     public static final Limits LIMITS = new Limits(1024, 2048, 16, 4096, 60_000, 100, 4096, 100,
-            100, 2,
-            8192, 16_384, 16_384, 1024, 8, 128 * 1024, 256 * 1024, 8, 8, 4096, 8);
+            100, 8192, 16_384, 16_384, 1024, 8, 128 * 1024, 256 * 1024, 8, 8, 4096, 8);
 
     public final NodeId id;
     /// Runs on the event loop, after a message is recorded.

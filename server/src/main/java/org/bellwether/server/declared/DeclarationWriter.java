@@ -25,7 +25,6 @@ import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.backups.BackupSchedule;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.Login;
 import org.bellwether.frontend.security.PasswordHash;
@@ -121,7 +120,7 @@ final class DeclarationWriter {
     }
 
     DeclaredSettings settingsOf(Declaration file) throws InterruptedException {
-        Supplier<DeclaredSettings> known = () -> DeclaredSettings.of(file,
+        Supplier<DeclaredSettings> known = () -> new DeclaredSettings(file,
                 store.cluster().rules().version());
         // A node that lags may have missed the upgrade.
         if (get(known).awaitsUpgrade()) catchUp();
@@ -132,8 +131,6 @@ final class DeclarationWriter {
     void apply(DeclaredSettings settings, String fingerprint, DeclaredPasswords passwords)
             throws InterruptedException {
         var wanted = settings.file();
-        if (!get(() -> Capability.CLUSTER_SETTINGS.isIn(store)))
-            throw refusal("the cluster version is too old; run `bell upgrade`");
         if (!wanted.users().isEmpty() && get(store::security).version() == 0)
             throw refusal("users need a secure cluster; run `bell secure`");
         var before = note();

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,51 +17,35 @@ import org.jspecify.annotations.Nullable;
 /// Decides which settings a cluster file changes.
 ///
 /// An ambiguous list of prefixes leaves the rest of the file valid, because earlier releases accept
-/// it. So does a setting that waits for an upgrade. Neither takes redelivery from a queue, gives it
-/// to a key that the file excludes, or makes a further key evictable.
-///
-/// @param waiting the settings of the file that the cluster's version cannot store yet
-record DeclaredSettings(Declaration file, int rulesVersion, List<Setting> waiting) {
-    static DeclaredSettings of(Declaration file, int rulesVersion) {
-        var defaults = RulesVersion.settingsIn(rulesVersion, Settings.DEFAULT);
-        return new DeclaredSettings(file, rulesVersion, Stream.of(Setting.values())
-                .filter(setting -> setting.firstVersion() > rulesVersion
-                        && file.settings().containsKey(setting)
-                        && !file.valueOf(setting).equals(defaults.get(setting)))
-                .toList());
-    }
-
+/// it. It never takes redelivery from a queue, gives it to a key that the file excludes, or makes a
+/// further key evictable.
+record DeclaredSettings(Declaration file, int rulesVersion) {
     /// Whether an upgrade of the cluster would change the [#fingerprint].
     boolean awaitsUpgrade() {
-        return !waiting.isEmpty() || (turnsRedeliveryOff() && rulesVersion < RulesVersion.V10);
+        return turnsRedeliveryOff() && rulesVersion < RulesVersion.V10;
     }
 
     private boolean turnsRedeliveryOff() {
         return file.valueOf(Setting.REDELIVER_AUTO).equals("no");
     }
 
-    /// Extends the file's fingerprint, so that an upgrade counts as a new file if it ends a wait,
-    /// or changes a default that the file overrides.
+    /// Extends the file's fingerprint, so that an upgrade counts as a new file if it changes a
+    /// default that the file overrides.
     String fingerprint(String ofFile) {
-        var affected = turnsRedeliveryOff() && rulesVersion >= RulesVersion.V10
-                ? List.of(Setting.REDELIVER_AUTO)
-                : waiting;
-        return affected.isEmpty()
-                ? ofFile
-                : PasswordHash.digest((ofFile + affected).getBytes(UTF_8));
+        return turnsRedeliveryOff() && rulesVersion >= RulesVersion.V10
+                ? PasswordHash.digest((ofFile + List.of(Setting.REDELIVER_AUTO)).getBytes(UTF_8))
+                : ofFile;
     }
 
     /// @param managed the [items][Declaration#items] of this file and of the one before
     Map<Setting, String> changes(Set<String> managed, Settings current) {
         var changes = differences(managed, current);
         if (isAmbiguous(Setting.MAXMEMORY_PREFIXES, changes)) holdEviction(changes, current);
-        if (isSkipped(Setting.REDELIVER_EXCLUDE, changes)) {
+        if (isAmbiguous(Setting.REDELIVER_EXCLUDE, changes)) {
             changes.remove(Setting.REDELIVER_ALL);
             changes.remove(Setting.REDELIVER_AUTO);
             changes.remove(Setting.REDELIVER_PREFIXES);
-        } else if (isSkipped(Setting.REDELIVER_ALL, changes)
-                || isSkipped(Setting.REDELIVER_AUTO, changes)
-                || isSkipped(Setting.REDELIVER_PREFIXES, changes)) {
+        } else if ( isAmbiguous(Setting.REDELIVER_PREFIXES, changes)) {
             changes.remove(Setting.REDELIVER_ALL, "no");
             changes.remove(Setting.REDELIVER_AUTO, "no");
             for (var list : List.of(Setting.REDELIVER_PREFIXES, Setting.REDELIVER_EXCLUDE)) {
@@ -70,7 +53,7 @@ record DeclaredSettings(Declaration file, int rulesVersion, List<Setting> waitin
                         (_, value) -> withPlainPrefixes(current.get(list), value));
             }
         }
-        changes.keySet().removeIf(setting -> isSkipped(setting, changes));
+        changes.keySet().removeIf(setting -> isAmbiguous(setting, changes));
         return changes;
     }
 
@@ -86,7 +69,6 @@ record DeclaredSettings(Declaration file, int rulesVersion, List<Setting> waitin
         var differences = new EnumMap<Setting, String>(Setting.class);
         for (var setting : Setting.values()) {
             if (managed.contains(Declaration.itemOf(setting))
-                    && (setting.firstVersion() <= rulesVersion || waiting.contains(setting))
                     && !file.valueOf(setting).equals(current.get(setting)))
                 differences.put(setting, file.valueOf(setting));
         }
@@ -97,15 +79,10 @@ record DeclaredSettings(Declaration file, int rulesVersion, List<Setting> waitin
     @Nullable
     String problem() {
         var problems = Stream.of(Setting.values())
-                .filter(setting -> isSkipped(setting, file.settings()))
-                .map(setting -> setting.word() + ": " + Objects.requireNonNullElse(
-                        problem(setting, file.settings()), "it waits for `bell upgrade`"))
+                .filter(setting -> isAmbiguous(setting, file.settings()))
+                .map(setting -> setting.word() + ": " + problem(setting, file.settings()))
                 .collect(Collectors.joining(". "));
         return problems.isEmpty() ? null : problems + ". The valid entries are applied";
-    }
-
-    private boolean isSkipped(Setting setting, Map<Setting, String> values) {
-        return waiting.contains(setting) || isAmbiguous(setting, values);
     }
 
     private static @Nullable String problem(Setting setting, Map<Setting, String> values) {

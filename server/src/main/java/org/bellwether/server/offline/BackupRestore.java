@@ -16,7 +16,6 @@ import org.bellwether.archive.backups.RestorePoint;
 import org.bellwether.archive.backups.format.ArchiveEnd;
 import org.bellwether.disk.Folders;
 import org.bellwether.frontend.security.SecuritySettings;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.Catalog;
@@ -102,7 +101,7 @@ public final class BackupRestore {
     }
 
     private static EntryReplay replayOn(Storage storage) {
-        return new EntryReplay(storage, new Machine(storage, RedisCommands.ALL, LegacyRules.ALL));
+        return new EntryReplay(storage, new Machine(storage, RedisCommands.ALL));
     }
 
     /// Creates a new one-node cluster, with a new cluster ID, from a backup. A marker in the folder

@@ -2,7 +2,6 @@ package org.bellwether.server.offline;
 
 import java.io.IOException;
 import org.bellwether.api.Revision;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.history.RevisionGap;
 import org.bellwether.machine.keyspace.Catalog;
@@ -36,7 +35,7 @@ final class FoundedTables {
 
     /// Notes the gap, and returns the first revision of the new cluster.
     private static Revision skipRevisions(ClusterEpoch epoch, Storage storage) throws IOException {
-        var machine = new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
+        var machine = new Machine(storage, RedisCommands.ALL);
         // With a revision, these tables would not get their first rules.
         if (machine.isNew()) return Revision.NONE;
         var gap = new RevisionGap(storage.revision(), epoch.revisionAfter(storage.revision()));

@@ -14,7 +14,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.archive.backups.format.LogPart;
 import org.bellwether.disk.Disk;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.ReadableLog;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.PartialReplay;
@@ -189,7 +188,7 @@ public final class PartialBackup {
         boolean hasDoubts = salvaged.copyTo(storage, doubts, gaps);
         long applied = salvaged.appliedIndex();
         boolean lacksEntries = survey.beginsAfter(applied);
-        var machine = new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
+        var machine = new Machine(storage, RedisCommands.ALL);
         if (salvaged.isExact() && !lacksEntries)
             return replay(applied, origin, new EntryReplay(storage, machine)::apply);
         reportRows(salvaged, storage, hasDoubts);

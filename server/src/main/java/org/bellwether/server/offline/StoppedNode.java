@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Member;
 import org.bellwether.disk.FolderDisk;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.Recovered;
@@ -99,7 +98,7 @@ public final class StoppedNode implements AutoCloseable {
     /// Applies the log up to index `through` to the tables in memory. The files stay unchanged.
     public void apply(long through) throws IOException {
         LogReplay.apply(log, recovered, storage(),
-                new Machine(storage(), RedisCommands.ALL, LegacyRules.ALL), through);
+                new Machine(storage(), RedisCommands.ALL), through);
     }
 
     /// Returns an upper limit for the bytes that the rest of the log adds to the files of the

@@ -29,7 +29,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.bellwether.api.Address;
@@ -81,7 +80,6 @@ public final class NettyTransport implements Transport {
     // The following fields are used only on the event loop.
     private @Nullable Receiver receiver;
     private boolean closed;
-    private BooleanSupplier peersKnowRenewals = () -> true;
     private Consumer<Claim> onClaim = _ -> {};
     private final Map<NodeId, OutgoingLink> outgoing = new LinkedHashMap<>();
     /// Links to nodes outside the membership. Each is kept while that node has a link to this one.
@@ -188,11 +186,6 @@ public final class NettyTransport implements Transport {
         checkLinks();
     }
 
-    /// Sets what tells whether all peers understand [Hello#RENEWAL]. Called before [#start].
-    public void renewOpenLinksIf(BooleanSupplier condition) {
-        peersKnowRenewals = condition;
-    }
-
     /// Sets what learns of each [Claim], on the loop. Called before [#bind].
     public void onClaim(Consumer<Claim> listener) {
         onClaim = listener;
@@ -219,10 +212,6 @@ public final class NettyTransport implements Transport {
                     }
                 }).connect(address);
         if (!connecting.isDone() || connecting.isSuccess()) track(connecting.channel());
-    }
-
-    boolean peersKnowRenewals() {
-        return peersKnowRenewals.getAsBoolean();
     }
 
     /// Closes the links that the security settings refuse, and renews one that is outdated.

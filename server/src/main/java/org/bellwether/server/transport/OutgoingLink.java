@@ -211,11 +211,7 @@ final class OutgoingLink {
         if (spare != null || !current.isActive()) return;
         renewals = Math.min(renewals + 1, RENEWAL_DOUBLINGS_MAX);
         renewedNanos = System.nanoTime();
-        if (owner.peersKnowRenewals()) {
-            spare = open(current.remoteAddress());
-        } else {
-            disconnect();
-        }
+        spare = open(current.remoteAddress());
     }
 
     /// The peer holds back the messages of the new connection until the old one has ended.

@@ -232,20 +232,12 @@ class ClusterFileVersionsTest {
     @Test
     void aFileThatTurnsRedeliveryOffIsAppliedAgainWhenTheDefaultChanges() {
         var off = fileWith(Map.of(Setting.REDELIVER_AUTO, "no"));
-        assertEquals("file", DeclaredSettings.of(off, RulesVersion.V9).fingerprint("file"));
-        var upgraded = DeclaredSettings.of(off, RulesVersion.V10);
+        assertEquals("file", new DeclaredSettings(off, RulesVersion.V9).fingerprint("file"));
+        var upgraded = new DeclaredSettings(off, RulesVersion.V10);
         assertNotEquals("file", upgraded.fingerprint("file"));
         assertEquals(off.settings(), upgraded.changes(off.items(), Settings.DEFAULT));
         assertEquals("file",
-                DeclaredSettings.of(fileWith(Map.of()), RulesVersion.V10).fingerprint("file"));
-    }
-
-    @Test
-    void prefixesWaitWithTheirExclusion() {
-        var file = fileWith(Map.of(Setting.TIMEOUT, "3", Setting.REDELIVER_PREFIXES, "app:",
-                Setting.REDELIVER_EXCLUDE, "app:tokens"));
-        assertEquals(Map.of(Setting.TIMEOUT, "3"),
-                DeclaredSettings.of(file, RulesVersion.V6).changes(file.items(), Settings.DEFAULT));
+                new DeclaredSettings(fileWith(Map.of()), RulesVersion.V10).fingerprint("file"));
     }
 
     @Test
@@ -269,7 +261,7 @@ class ClusterFileVersionsTest {
     void warningNamesEachAmbiguousSetting() {
         var file = fileWith(Map.of(Setting.MAXMEMORY_PREFIXES, "a, b", Setting.REDELIVER_PREFIXES,
                 "rq:, jobs"));
-        var problem = String.valueOf(DeclaredSettings.of(file, RulesVersion.NEWEST).problem());
+        var problem = String.valueOf(new DeclaredSettings(file, RulesVersion.NEWEST).problem());
         assertTrue(problem.contains("maxmemory-prefixes: 'a,'")
                 && problem.contains("redeliver-prefixes: 'rq:,'"), problem);
     }

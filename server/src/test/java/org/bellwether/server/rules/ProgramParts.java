@@ -6,7 +6,6 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Read;
 import org.bellwether.api.Step;
 import org.bellwether.fields.NamedCall;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
@@ -14,11 +13,8 @@ import org.bellwether.machine.history.Histories;
 import org.bellwether.machine.history.HistoryExtent;
 import org.bellwether.machine.keyspace.HistoryPage;
 import org.bellwether.redis.RedisCommands;
-import org.bellwether.redis.command.CommandDefinition;
-import org.bellwether.redis.command.HandledCommand;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowStorage;
-import org.jspecify.annotations.Nullable;
 
 /// The parts of the program whose names differ between commits. To record with an older commit,
 /// `src/test/rules/record` replaces this class with one for that commit.
@@ -30,7 +26,7 @@ final class ProgramParts {
     }
 
     static Machine newMachine(RowStorage storage) {
-        return new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
+        return new Machine(storage, RedisCommands.ALL);
     }
 
     static HistoryExtent historyOf(Machine machine) {
@@ -47,20 +43,6 @@ final class ProgramParts {
 
     static Payload decode(byte[] payload) {
         return Payload.decode(payload, RedisCommands.ALL);
-    }
-
-    /// Returns the names that calls can have in the log.
-    static List<String> callNames() {
-        return RedisCommands.ALL.table().all().filter(command -> command.handled() != null)
-                .map(CommandDefinition::call)
-                .filter(call -> call.firstVersion(List.of()) <= RulesVersion.V4)
-                .map(HandledCommand::name).toList();
-    }
-
-    /// Returns the name that a call has in the log; null if the step is no call.
-    static @Nullable String callName(Step step) {
-        if (step instanceof Command.AnyCall any) return any.storeCall().signature().name();
-        return step instanceof Read.AnyQuery query ? query.storeCall().signature().name() : null;
     }
 
     /// Returns a call as a write, or as a read with this time and this seed.

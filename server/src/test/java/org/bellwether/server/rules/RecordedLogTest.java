@@ -95,7 +95,7 @@ class RecordedLogTest {
 
     @Test
     void eachCommandOfTheRulesIsRecorded() {
-        var missing = new TreeSet<>(ProgramParts.callNames());
+        var missing = new TreeSet<String>();
         Stream.of(Step.class, Upload.class, Command.Transaction.class, Condition.class,
                 Expiry.class, Amendment.class).forEach(type -> addKinds(type, missing));
         Stream.of(Command.Expire.When.values()).forEach(when -> missing.add(kind(when)));
@@ -134,10 +134,8 @@ class RecordedLogTest {
         return RECORDINGS.getFirst().entries().stream();
     }
 
-    /// Returns the kinds of a command and of all its parts, and the names of its calls.
+    /// Returns the kinds of a command and of all its parts.
     private static Stream<String> kinds(Object part) {
-        var call = part instanceof Step step ? ProgramParts.callName(step) : null;
-        if (call != null) return Stream.of(kind(part), call);
         List<?> inner = switch (part) {
             case Command.Transaction transaction -> transaction.steps();
             case Command.Batch batch -> batch.commands();

@@ -19,7 +19,6 @@ import org.bellwether.api.WaitingCall;
 import org.bellwether.node.Node;
 import org.bellwether.node.requests.SentForward;
 import org.bellwether.redis.RedisCommands;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.FaultCounts;
@@ -89,7 +88,7 @@ public final class FailoverClients {
             if (!isOpen) host.onDeath(() -> isClosed = true);
             isOpen = true;
             host.onLoop(node -> {
-                if (!isClosed && !isStopped && host.rulesVersion() >= RulesVersion.V6) send(node);
+                if (!isClosed && !isStopped) send(node);
             });
         }
 

@@ -115,7 +115,7 @@ public final class JobClients {
                 && Stream.of(JobTake.QUEUE, JobTake.LIBRARY_QUEUE, "schedule", "batch")
                         .map(Bytes::utf8)
                         .noneMatch(rows::containsKey)
-                && Catalog.read(RulesVersion.V6, rows::get).kept().pops() == 0;
+                && Catalog.read(RulesVersion.FLOOR, rows::get).kept().pops() == 0;
         return isOver;
     }
 
@@ -160,7 +160,7 @@ public final class JobClients {
         if (isStopped) return;
         var node = anyNode();
         if (nodes.stream().filter(SimulatedNode::isReady).count() < 3 || !node.isReady()
-                || chance.percent(50) || !canAnnounceStop(node)) {
+                || chance.percent(50)) {
             nodes.forEach(SimulatedNode::transfer);
             world.after(World.SECOND, this::operate);
             return;
@@ -171,11 +171,6 @@ public final class JobClients {
             world.after(2 * World.SECOND, this::operate);
         }));
         node.drainAndStop();
-    }
-
-    /// Otherwise its peers must take the stop for a crash.
-    private static boolean canAnnounceStop(SimulatedNode node) {
-        return node.rulesVersion() >= RulesVersion.V6;
     }
 
     private void connect(List<JobTake> choices) {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.World;
@@ -74,8 +73,6 @@ public final class MixedPipelines {
     }
 
     private void send(SimulatedNode host) {
-        // Earlier versions have no receipts, so their clients notice a failover.
-        if (host.rulesVersion() < RulesVersion.V6) return;
         var last = connections.get(host);
         var connection = last == null || last.isClosed()
                 ? new PipeliningClient(world, chance, host, hasShortPatience)

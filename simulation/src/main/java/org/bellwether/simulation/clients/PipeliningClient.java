@@ -11,7 +11,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.node.Node;
 import org.bellwether.node.requests.SentForward;
 import org.bellwether.redis.toolkit.OutcomeErrors;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.clients.PipelineHistory.Effect;
 import org.bellwether.simulation.clients.PipelineRequests.Request;
 import org.bellwether.simulation.cluster.PortSettings;
@@ -43,8 +42,6 @@ final class PipeliningClient {
     private final Style style;
     /// Whether the client has a timeout of its own, after which it closes the connection.
     private final boolean givesUp;
-    /// Whether a forward may leave without its pipeline ID.
-    private final boolean isBelowVersion8;
     private final PipelineHistory history = new PipelineHistory(this::violated);
     private final PipelineRequests requests;
     private final Deque<Sent> unanswered = new ArrayDeque<>();
@@ -88,7 +85,6 @@ final class PipeliningClient {
             default -> Style.MIXED;
         };
         this.givesUp = chance.percent(25);
-        this.isBelowVersion8 = host.rulesVersion() < RulesVersion.V8;
         this.requests = new PipelineRequests(name, chance, history);
         this.connection = connect();
     }
@@ -219,7 +215,7 @@ final class PipeliningClient {
     /// A refusal for lack of space halts nothing, and has no receipt. If its reply is lost, it
     /// looks like a failure of the cluster.
     private boolean failuresHalt() {
-        return !isBelowVersion8 && world.counts().get(FaultCounts.Kind.FULL_DISKS) == 0;
+        return world.counts().get(FaultCounts.Kind.FULL_DISKS) == 0;
     }
 
     private void onClosed() {

@@ -1,33 +1,49 @@
 package org.bellwether.simulation.cluster;
 
+import org.bellwether.machine.Payload;
+import org.bellwether.raft.Position;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.world.Chance;
+import org.bellwether.storage.Stamp;
+import org.bellwether.raft.Entry;
+import java.util.List;
 
-/// The newest versions of the rules that the binaries of a run know.
+/// The cluster version with which a run begins, and the newest versions that its binaries know.
 ///
-/// @param first that of a founder's first process
-/// @param last  that of all other processes
-public record BinaryVersions(int first, int last) {
-    public static final BinaryVersions NEWEST = new BinaryVersions(RulesVersion.NEWEST,
-            RulesVersion.NEWEST);
+/// @param stored that of the founders' logs; [#NEW] if they have no entry with one
+/// @param first  that of a founder's first process
+/// @param last   that of all other processes
+public record BinaryVersions(int stored, int first, int last) {
+    private static final int NEW = 0;
+    public static final BinaryVersions NEWEST = belowFloor(NEW);
 
-    /// Of 20 runs, 7 upgrade from a released version, and 2 stay on one.
+    /// Of 20 runs, 3 begin below the floor, 3 upgrade from it, and 1 stays on it.
     public static BinaryVersions of(Chance chance) {
         return switch (chance.below(20)) {
-            case 0 -> new BinaryVersions(RulesVersion.V3, RulesVersion.NEWEST);
-            case 1, 2 -> new BinaryVersions(RulesVersion.V4, RulesVersion.NEWEST);
-            case 3 -> new BinaryVersions(RulesVersion.V5, RulesVersion.NEWEST);
-            case 4 -> new BinaryVersions(RulesVersion.V4, RulesVersion.V4);
-            case 5 -> new BinaryVersions(RulesVersion.V5, RulesVersion.V5);
-            case 6 -> new BinaryVersions(RulesVersion.V6, RulesVersion.NEWEST);
-            case 7 -> new BinaryVersions(RulesVersion.V7, RulesVersion.NEWEST);
-            case 8 -> new BinaryVersions(RulesVersion.V8, RulesVersion.NEWEST);
+            case 0 -> belowFloor(RulesVersion.V3);
+            case 1 -> belowFloor(RulesVersion.V4);
+            case 2 -> belowFloor(RulesVersion.V8);
+            case 3, 4, 5 -> new BinaryVersions(NEW, RulesVersion.FLOOR, RulesVersion.NEWEST);
+            case 6 -> new BinaryVersions(NEW, RulesVersion.FLOOR, RulesVersion.FLOOR);
             default -> NEWEST;
         };
     }
 
-    /// Whether the rules are upgraded once all founders have restarted.
+    /// The newest binary starts on the logs of an older release.
+    public static BinaryVersions belowFloor(int stored) {
+        return new BinaryVersions(stored, RulesVersion.NEWEST, RulesVersion.NEWEST);
+    }
+
+    /// Whether the cluster serves under the floor's version before it gets the newest.
     public boolean upgrades() {
-        return first < last;
+        return stored != NEW || first < last;
+    }
+
+    /// Returns the entries with which the logs of the founders begin.
+    public List<Entry> firstEntries(Entry bootstrap, long nowMillis) {
+        if (stored == NEW) return List.of(bootstrap);
+        var now = new Stamp(nowMillis, stored < RulesVersion.V4 ? 0 : nowMillis);
+        return List.of(bootstrap,
+                Entry.of(new Position(1, 2), Entry.Kind.COMMANDS, Payload.upgrade(stored, now)));
     }
 }

@@ -22,7 +22,7 @@ final class JoinRequests {
     private final BooleanSupplier isOutsider;
     private final Consumer<Result.Joined> onJoined;
     private @Nullable UUID nonce;
-    private String name;
+    private final String name;
 
     JoinRequests(World world, Chance chance, int index, BooleanSupplier isOutsider,
             Consumer<Result.Joined> onJoined) {
@@ -35,11 +35,8 @@ final class JoinRequests {
     }
 
     /// Makes the next request that of a new node.
-    ///
-    /// @param suffix of its name, for versions in which the former name stays taken
-    void forgetIdentity(String suffix) {
+    void forgetIdentity() {
         nonce = null;
-        name = "n" + (index + 1) + suffix;
     }
 
     /// Sends requests through the given nodes until one is granted.

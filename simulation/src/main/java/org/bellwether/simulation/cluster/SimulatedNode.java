@@ -28,7 +28,6 @@ import org.bellwether.node.loop.BrokenInvariantException;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.invariants.Invariants;
 import org.bellwether.simulation.invariants.WatchedNode;
 import org.bellwether.simulation.sockets.SimulatedSocket;
@@ -102,18 +101,18 @@ public final class SimulatedNode {
     }
 
     /// Makes this machine a founding node of the cluster.
-    public void bootstrap(JoinRecord record, Entry entry) {
+    public void bootstrap(JoinRecord record, List<Entry> entries) {
         isFounder = true;
         try {
-            makeLog(record, entry);
+ makeLog(record, entries);
         } catch (IOException failed) {
             environment.world()
                     .violated("a log cannot be created: " + FailureText.describe(failed));
         }
     }
 
-    private void makeLog(JoinRecord record, Entry entry) throws IOException {
-        SegmentedLog.create(disk, environment.logConfig(), identity(record), entry);
+    private void makeLog(JoinRecord record, List<Entry> entries) throws IOException {
+        SegmentedLog.create(disk, environment.logConfig(), identity(record), entries);
         joinRecord = record;
     }
 
@@ -128,11 +127,6 @@ public final class SimulatedNode {
 
     public Placement placement() {
         return placement;
-    }
-
-    /// Whether a node that joins here replaces the one whose disk was wiped.
-    boolean hasSuccession() {
-        return environment.versions().first() >= RulesVersion.V6;
     }
 
     /// Whether `/readyz` would answer 200.
@@ -159,7 +153,7 @@ public final class SimulatedNode {
 
     /// Sends join requests through the given nodes until one is granted.
     public void join(Supplier<SimulatedNode> through) {
-        joinRequests.send(through, placement.isStandby() && hasSuccession());
+        joinRequests.send(through, placement.isStandby());
     }
 
     private void joined(Result.Joined joined) {
@@ -181,7 +175,7 @@ public final class SimulatedNode {
             if (SegmentedLog.exists(disk))
                 joinRecord = record;
             else
-                makeLog(record, entry);
+                makeLog(record, List.of(entry));
             world.after(0, this::start);
         } catch (IOException failed) {
             if (disks.haveFailed()) disks.losePower();
@@ -234,7 +228,7 @@ public final class SimulatedNode {
             world.note(index, "is nobody", refused, 0);
         }
         joinRecord = null;
-        joinRequests.forgetIdentity(hasSuccession() ? "" : "." + wipes);
+        joinRequests.forgetIdentity();
         environment.invariants().wiped(index);
     }
 

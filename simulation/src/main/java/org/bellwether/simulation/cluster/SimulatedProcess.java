@@ -6,7 +6,6 @@ import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.Machine;
@@ -95,11 +94,10 @@ final class SimulatedProcess {
                         environment.ids()),
                 log,
                 new LocalState(
-                        new Machine(storage, RedisCommands.ALL, LegacyRules.ALL, start.versionMax,
+                        new Machine(storage, RedisCommands.ALL, start.versionMax,
                                 environment.limits()),
                         storage),
                 transport, listeners.onHalt, (_, _) -> "nowhere",
-                LegacyRules.ALL,
                 wiring.newParts(dice)));
     }
 

@@ -65,7 +65,9 @@ public final class Invariants {
     private record Committed(Position position, long knownInTerm) {}
 
     /// @param blind reports no violation, so that only the clients can find a bug
-    public Invariants(World world, NodeId[] ids, int founders, Entry bootstrap, boolean blind) {
+    public Invariants(World world, NodeId[] ids, int founders, List<Entry> firstEntries,
+ boolean blind) {
+ var bootstrap = firstEntries.getFirst();
         this.violations = new Violations(world, blind);
         this.world = world;
         this.ids = ids;
@@ -79,6 +81,12 @@ public final class Invariants {
         memberships = new MembershipRules(world, violations, new MembershipContext(), bootstrap);
         tables = new TableRules(violations, new TableContext(), world.counts());
         answers = new AnswerRules(violations, new AnswerContext());
+        // Entries behind the bootstrap entry are committed from the start, and so is that one.
+        if (firstEntries.size() == 1) return;
+        for (var entry : firstEntries) {
+            committed.add(new Committed(entry.position(), 0));
+            var _ = memberships.commit(entry.position());
+        }
     }
 
     private final class MembershipContext implements MembershipRules.Context {

@@ -38,7 +38,7 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
 
     private static void add(int database, StoreRequest request, Consumer<RequestPart> parts) {
         switch (request) {
-            case Command.Single _, Command.AnyCall _, Command.Edit _, Command.Expire _ ->
+            case Command.Single _, Command.DefinedCall _, Command.Edit _, Command.Expire _ ->
                 parts.accept(new RequestPart(database, request));
             case Command.InDatabase(int other, var command) -> add(other, command, parts);
             case Read.InDatabase(int other, var read) -> add(other, read, parts);
@@ -118,7 +118,7 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
             case Command.InDatabase it -> partCount(it.command());
             case Command.Batch batch -> batch.commands().size();
             case Sequence sequence -> sequence.steps().size();
-            case Command.AnyCall call -> call.storeCall().arguments().size();
+            case Command.DefinedCall call -> call.storeCall().arguments().size();
             case Command.Transaction it when it.steps().size() > Limits.RESP_ARGUMENTS_MAX ->
                 it.steps().size();
             case Command.Transaction it -> it.steps().stream()

@@ -39,8 +39,8 @@ public record RequestPart(int database, StoreRequest request) {
 
     /// Returns the call if the part is a command of Redis; otherwise null.
     public @Nullable StoreCall call() {
-        if (request instanceof Command.AnyCall any) return any.storeCall();
-        return request instanceof Read.AnyQuery query ? query.storeCall() : null;
+        if (request instanceof Command.DefinedCall any) return any.storeCall();
+        return request instanceof Read.DefinedQuery query ? query.storeCall() : null;
     }
 
     /// Whether the part is a write whose result contains a stored value.
@@ -61,9 +61,9 @@ public record RequestPart(int database, StoreRequest request) {
             case Command.Rename rename -> new KeyUse(List.of(rename.from()), rename.keys());
             case Command.Copy copy -> new KeyUse(List.of(copy.from()), List.of(copy.to()));
             case Command.Clear _ -> KeyUse.NONE.with(KeyUse.Reach.DELETES_ALL);
-            case Command.AnyCall any -> any.storeCall().keyUse();
+            case Command.DefinedCall any -> any.storeCall().keyUse();
             case Upload.Finish finish -> new RequestPart(database, finish.put()).keyUse();
-            case Read.AnyQuery query -> query.storeCall().keyUse();
+            case Read.DefinedQuery query -> query.storeCall().keyUse();
             case Read.Get _, Read.GetMany _, Read.Count _, Read.Describe _, Read.Inspect _, Read.Measure _, Read.Fetch _, Read.Unchanged _ ->
                 KeyUse.reading(request.keys());
             // The number of all keys tells something about each.

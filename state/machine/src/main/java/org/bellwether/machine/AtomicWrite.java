@@ -117,7 +117,7 @@ final class AtomicWrite implements Draft {
 
     private boolean mayGrow(Command command) {
         if (command instanceof Command.InDatabase it) return mayGrow(it.command());
-        if (command instanceof Command.AnyCall call) return execution.isLimitedByMaxmemory(call);
+        if (command instanceof Command.DefinedCall call) return execution.isLimitedByMaxmemory(call);
         return !(command instanceof Command.Expire || command instanceof Command.Rename
                 || command.onlyRemoves());
     }
@@ -382,6 +382,11 @@ final class AtomicWrite implements Draft {
     @Override
     public int bytesMax() {
         return limits.bytesMax();
+    }
+
+    @Override
+    public long entryMillis() {
+        return entry.clockMillis();
     }
 
     @Override

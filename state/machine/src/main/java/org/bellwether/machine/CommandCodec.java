@@ -18,7 +18,6 @@ import org.bellwether.api.Once;
 import org.bellwether.api.Read;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.ScriptEdit;
-import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Sequence;
 import org.bellwether.api.Setting;
@@ -63,7 +62,6 @@ public final class CommandCodec {
     private static final int SET_LEASE_READS = 22;
     private static final int UPGRADE = 23;
     private static final int SET_SECURITY = 24;
-    private static final int SET_SCRIPTS = 25;
     private static final int STOP_PROGRAM = 26;
     private static final int EDIT_SCRIPTS = 27;
     private static final int EDIT_SETTINGS = 28;
@@ -170,8 +168,6 @@ public final class CommandCodec {
             case Command.SetVoters(int target) -> into.u8(SET_VOTERS).i32(target);
             case Command.SetLeaseReads(boolean on) -> into.u8(SET_LEASE_READS).bool(on);
             case Command.Program(var code) -> into.u8(PROGRAM).bytes(code);
-            case Command.SetScripts(var next) -> into.u8(SET_SCRIPTS).i64(next.version())
-                    .bytes(next.content());
             case ScriptEdit(long version, var kind, var content) -> into.u8(EDIT_SCRIPTS)
                     .i64(version).u8(SCRIPT_EDITS.indexOf(kind)).bytes(content);
             case SettingsEdit(var values) -> {
@@ -221,7 +217,7 @@ public final class CommandCodec {
             case Command.Copy(var from, var to, boolean replaces) ->
                 into.u8(COPY).bytes(from).bytes(to).bool(replaces);
             case Command.Clear() -> into.u8(CLEAR);
-            case Command.AnyCall any -> NamedCall.of(any.storeCall()).write(into.u8(CALL));
+            case Command.DefinedCall any -> NamedCall.of(any.storeCall()).write(into.u8(CALL));
             case Command.InDatabase(int database, var inner) ->
                 writePlain(inner, into.u8(IN_DATABASE).u8(database));
         }
@@ -274,7 +270,7 @@ public final class CommandCodec {
             case Read.Measure(var key) -> into.u8(MEASURE).bytes(key);
             case Read.Fetch(var key, boolean withLongValue) ->
                 into.u8(FETCH).bytes(key).bool(withLongValue);
-            case Read.AnyQuery query -> {
+            case Read.DefinedQuery query -> {
                 NamedCall.of(query.storeCall()).write(into.u8(QUERY));
                 into.i64(query.nowMillis()).i64(query.seed());
             }
@@ -362,7 +358,7 @@ public final class CommandCodec {
             case UPLOAD_FINISH ->
                 new Upload.Finish(from.uuid(), from.i32(), from.u8(), readPut(from));
             case JOIN, REMOVE, MOVE, MOVE_WITH_RESP, SET_VOTERS, SET_LEASE_READS, TRANSFER,
-                    UPGRADE, SET_SECURITY, SET_SCRIPTS, STOP_PROGRAM, JOIN_AS_STANDBY, PLACE ->
+                    UPGRADE, SET_SECURITY, STOP_PROGRAM, JOIN_AS_STANDBY, PLACE ->
                 readChange(code, from);
             default -> readPlain(code, from, calls);
         };
@@ -409,7 +405,6 @@ public final class CommandCodec {
             case TRANSFER -> new Command.Transfer(from.bool() ? from.node() : null);
             case UPGRADE -> new Command.Upgrade();
             case STOP_PROGRAM -> new Command.StopProgram();
-            case SET_SCRIPTS -> new Command.SetScripts(new ScriptRecord(from.i64(), from.bytes()));
             case SET_SECURITY -> new Command.SetSecurity(
                     new SecurityRecord(from.i64(), from.bytes()));
             default -> throw new IllegalArgumentException("no change has code " + code);

@@ -52,7 +52,7 @@ public final class CommandExecutor implements RunningWrite {
     private final CallRunner calls;
     private final KeyReader reader;
     private final KeyMutator keys;
-    /// Whether the leader executes the commands, with the limits of version 5.
+    /// Whether the leader executes the commands; otherwise they are replayed, or only read.
     private final boolean isRecorded;
     private boolean returnsLargeStrings;
     private @Nullable WriteTakes takes;
@@ -147,21 +147,11 @@ public final class CommandExecutor implements RunningWrite {
         return reader.answer(0, read);
     }
 
-    /// Returns the version of the rules in effect.
-    public int version() {
-        return version;
+    private boolean isReplayOfVersion4() {
+        return version < RulesVersion.V5;
     }
 
-    /// Returns the refusal of a command that the rules in effect do not know; otherwise null.
-    @Nullable
-    Outcome refusalByVersion(Command command) {
-        int needed = RulesVersion.neededBy(command);
-        return needed > version
-                ? new Outcome.Refused(Machine.needsNewerRules(needed, version))
-                : null;
-    }
-
-    boolean isLimitedByMaxmemory(Command.AnyCall call) {
+    boolean isLimitedByMaxmemory(Command.DefinedCall call) {
         return calls.definitionOf(call.storeCall()).isLimitedByMaxmemory();
     }
 
@@ -172,8 +162,7 @@ public final class CommandExecutor implements RunningWrite {
 
     public Outcome upload(Upload upload) {
         return switch (upload) {
-            case Upload.Piece piece when piece.onlyRemoves()
-                    && keyspace.rulesVersion() >= RulesVersion.V6 -> {
+            case Upload.Piece piece when piece.onlyRemoves() && !isReplayOfVersion4() -> {
                 keys.apply(new Mutation.DropUpload(piece.id()));
                 yield reader.applied(Result.Done.DONE);
             }
@@ -201,7 +190,7 @@ public final class CommandExecutor implements RunningWrite {
                 keys.apply(new Mutation.Clear());
                 yield reader.applied(Result.Done.DONE);
             }
-            case Command.AnyCall any -> calls.write(keyspace, database, any.storeCall());
+            case Command.DefinedCall any -> calls.write(keyspace, database, any.storeCall());
             case Command.InDatabase(int other, var inner) -> perform(other, inner);
         };
     }
@@ -246,8 +235,6 @@ public final class CommandExecutor implements RunningWrite {
     }
 
     Outcome editSettings(SettingsEdit edit) {
-        var tooNew = refusalByVersion(edit);
-        if (tooNew != null) return tooNew;
         var before = keyspace.catalog().storedSettings();
         var after = before.with(edit);
         if (!after.equals(before)) keys.apply(new Mutation.Configure(after));
@@ -403,7 +390,7 @@ public final class CommandExecutor implements RunningWrite {
             case EditResult.Made(var patch, var result) -> applied(result, keys.apply(
                     new Mutation.Edit(new Location(database, key), kindOf(edit.how()), patch)));
             case EditResult.Unchanged(var result) ->
-                edit.how() instanceof Amendment.Append && version >= RulesVersion.V7
+                edit.how() instanceof Amendment.Append && !isReplayOfVersion4()
                         ? appendNothing(database, key, result)
                         : reader.applied(result);
             case EditResult.Refused(var why) -> new Outcome.Refused(why);
@@ -461,7 +448,7 @@ public final class CommandExecutor implements RunningWrite {
                 now.expiryOf(end))
                 && !(stays && end == Versioned.NEVER);
         boolean isWrite = end != current.expires()
-                || version >= RulesVersion.V7 && !(expire.expiry() instanceof Expiry.Keep);
+                || !isReplayOfVersion4() && !(expire.expiry() instanceof Expiry.Keep);
         boolean changed = done && isWrite
                 && keys.apply(new Mutation.Expire(new Location(database, key), end));
         return applied(expire.givesBack()

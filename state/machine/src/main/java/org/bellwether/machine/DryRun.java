@@ -1,6 +1,5 @@
 package org.bellwether.machine;
 
-import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Draft;
@@ -11,7 +10,6 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
-import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
@@ -25,11 +23,7 @@ public final class DryRun {
     /// Bytes of a value that one step copies and hashes.
     private static final int STEP_BYTES = 64;
 
-    private final LegacyEntries legacy;
     private final CommandExecutor execution;
-    private final CallTable calls;
-    private final Limits limits;
-    /// For the reads of scripts. They allow the empty key if the rules do.
     private final Limits readLimits;
     private final long heldBytesMax;
     private final UsedKeys usedKeys;
@@ -41,82 +35,30 @@ public final class DryRun {
     /// @param isInterrupted whether a command was stopped halfway; the dry run is useless then
     public record Run(Outcome outcome, long steps, boolean isInterrupted) {}
 
-    /// Admits and observes the writes of a script.
-    @FunctionalInterface
-    public interface WriteObserver {
-        /// Returns why the script may not perform this command, or null.
-        @Nullable
-        Refusal refusal(Command.Plain command);
-
-        /// A step has changed rows.
-        default void changed(Step step, Outcome outcome) {}
-
-        /// The script has failed, or has discarded its changes.
-        default void discarded() {}
-    }
-
-    DryRun(Machine machine, ChangedKeyspace keyspace, Limits limits, LegacyEntries legacy) {
-        this.legacy = legacy;
-        this.calls = machine.calls();
-        this.execution = new CommandExecutor(keyspace, calls, limits, budget);
-        this.limits = limits;
+    DryRun(Machine machine, ChangedKeyspace keyspace, Limits limits) {
+        this.execution = new CommandExecutor(keyspace, machine.calls(), limits, budget);
         this.readLimits = machine.keyLimits();
         this.heldBytesMax = machine.heldBytesMax();
         this.usedKeys = machine.usedKeys();
     }
 
-    /// Returns the executor for the tasks of [#withinTurn] and [#withinMemory].
-    public CommandExecutor executor() {
-        return execution;
-    }
-
-    public Limits limits() {
-        return limits;
-    }
-
     /// Returns the outcome that a command would have; null if it takes too long for the loop.
     public @Nullable Outcome tryOut(Command.Plain command) {
-        return withinTurn(() -> performIfKnown(command));
-    }
-
-    private Outcome performIfKnown(Command.Plain command) {
-        var tooNew = execution.refusalByVersion(command);
-        return tooNew == null ? execution.perform(command) : tooNew;
-    }
-
-    /// Runs a task with a limit of work. Returns null if it was stopped halfway.
-    public @Nullable Outcome withinTurn(Supplier<Outcome> task) {
         budget.setStepsMax(Limits.TURN_CALL_STEPS);
         execution.setHeldBytesMax(Long.MAX_VALUE);
         try {
-            return task.get();
+            return execution.perform(command);
         } catch (TurnOverException tooLong) {
             return null;
         }
     }
 
-    /// Runs a task with a limit of memory for each of its commands.
-    public Outcome withinMemory(Supplier<Outcome> task) {
-        budget.setStepsMax(Long.MAX_VALUE);
-        execution.setHeldBytesMax(heldBytesMax);
-        return task.get();
-    }
-
-    /// Returns the work of all calls so far.
-    public long steps() {
-        return budget.steps();
-    }
 
     /// Runs a script that may only read.
     ///
     /// @throws StorageException if the tables cannot be read
     public Run run(ProgramRunner runner, Bytes code) {
-        return run(runner, code, _ -> new Refusal.Malformed("this script may only read"));
-    }
-
-    /// Like [#run(ProgramRunner, Bytes)], for a script whose writes stay in this dry run.
-    public Run run(ProgramRunner runner, Bytes code, WriteObserver writes) {
-        var draft = new DryDraft(writes);
+        var draft = new DryDraft();
         execution.setHeldBytesMax(heldBytesMax);
         budget.setStepsMax(budget.steps() + Limits.PROGRAM_STEPS_MAX);
         Refusal refusal;
@@ -139,7 +81,6 @@ public final class DryRun {
     }
 
     private final class DryDraft implements Draft {
-        private final WriteObserver writes;
         private long steps;
         private boolean isDiscarded;
         /// Whether a command was stopped halfway, because it exceeded the steps of the whole
@@ -147,32 +88,22 @@ public final class DryRun {
         private boolean isInterrupted;
         private @Nullable StorageException broken;
 
-        DryDraft(WriteObserver writes) {
-            this.writes = writes;
-        }
-
         @Override
-        public Outcome perform(Step asked) {
-            var step = execution.hasCollections() ? asked : legacy.beforeCollections(asked, calls);
+        public Outcome perform(Step step) {
             if (isDiscarded) throw new IllegalStateException("the changes were discarded");
             steps += (long) KEY_STEPS * step.parts() + step.bytes() / STEP_BYTES;
-            var refusal = step instanceof Command.Plain write
-                    ? writes.refusal(write)
-                    : step.check(readLimits);
+            if (!(step instanceof Read.Plain read))
+                return new Outcome.Refused(new Refusal.Malformed("this script may only read"));
+            var refusal = read.check(readLimits);
             if (refusal != null) return new Outcome.Refused(refusal);
             usedKeys.note(step);
             try {
-                var before = execution.revision();
                 long touched = execution.touchedBytes();
                 long callSteps = execution.callSteps();
-                var outcome = switch (step) {
-                    case Command.Plain command -> performIfKnown(command);
-                    case Read.Plain read -> execution.answer(read);
-                };
+                var outcome = execution.answer(read);
                 // A command of Redis counts its own bytes.
                 steps += Math.max(execution.callSteps() - callSteps,
                         (execution.touchedBytes() - touched) / STEP_BYTES);
-                if (!execution.revision().equals(before)) writes.changed(step, outcome);
                 return outcome;
             } catch (StorageException unreadable) {
                 broken = unreadable;
@@ -200,7 +131,6 @@ public final class DryRun {
         @Override
         public void discard() {
             isDiscarded = true;
-            writes.discarded();
         }
 
         @Override

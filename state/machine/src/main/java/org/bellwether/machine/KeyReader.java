@@ -67,7 +67,7 @@ final class KeyReader {
             case Read.Measure(var key) ->
                 applied(inspected(keyspace.stored(database, key), this::measure));
             case Read.Fetch fetch -> fetch(database, fetch);
-            case Read.AnyQuery query -> calls.read(keyspace, database, query);
+            case Read.DefinedQuery query -> calls.read(keyspace, database, query);
             case Read.Unchanged(var watch) -> check(database, watch);
             case Read.InDatabase(int other, var inner) -> answer(other, inner);
         };

@@ -64,7 +64,6 @@ public final class Machine implements ChangeFeed {
 
     private final RowStorage storage;
     private final CallTable calls;
-    private final LegacyEntries legacy;
     private final int versionMax;
     private final Limits limits;
     private final long heldBytesMax;
@@ -92,26 +91,25 @@ public final class Machine implements ChangeFeed {
     private Consumer<FinishedEntry> replayListener = _ -> {};
     private final ChangeReporter reporter = new ChangeReporter();
 
-    public Machine(RowStorage storage, CallTable calls, LegacyEntries legacy) {
-        this(storage, calls, legacy, RulesVersion.NEWEST, Limits.DEFAULT);
+    public Machine(RowStorage storage, CallTable calls) {
+        this(storage, calls, RulesVersion.NEWEST, Limits.DEFAULT);
     }
 
-    public Machine(RowStorage storage, CallTable calls, LegacyEntries legacy, int versionMax,
+    public Machine(RowStorage storage, CallTable calls, int versionMax,
             Limits limits) {
-        this(storage, calls, legacy, versionMax, limits, Long.MAX_VALUE);
+        this(storage, calls, versionMax, limits, Long.MAX_VALUE);
     }
 
     /// @param versionMax   newest supported version of the rules; differs from [RulesVersion#NEWEST] only in tests
     /// @param limits       the longest value must be the same on every node
     /// @param heldBytesMax the memory of one slow read, and of one command of a script; may differ
     ///                     between nodes
-    public Machine(RowStorage storage, CallTable calls, LegacyEntries legacy, int versionMax,
+    public Machine(RowStorage storage, CallTable calls, int versionMax,
             Limits limits,
             long heldBytesMax) {
         this.heldBytesMax = heldBytesMax;
         this.storage = storage;
         this.calls = calls;
-        this.legacy = legacy;
         this.versionMax = versionMax;
         this.limits = limits;
         this.limitsWithEmptyKey = limits.withEmptyKey();
@@ -123,6 +121,17 @@ public final class Machine implements ChangeFeed {
     /// Whether the cluster still has to get its first rules. A cluster of the first release has them before its first write.
     public boolean isNew() {
         return version() < RulesVersion.V3 && storage.revision().equals(Revision.NONE);
+    }
+
+    /// Whether the version in effect is too old to serve clients. A [new][#isNew] cluster is below
+    /// the floor too, until its first marker.
+    public boolean isBelowFloor() {
+        return version() < RulesVersion.FLOOR;
+    }
+
+    /// Whether the tables have data of a version [below the floor][#isBelowFloor].
+    public boolean hasOldData() {
+        return isBelowFloor() && !isNew();
     }
 
     /// Returns the newest version of the rules that this program supports.
@@ -138,13 +147,6 @@ public final class Machine implements ChangeFeed {
     /// Returns the commands that this machine performs as calls.
     public CallTable calls() {
         return calls;
-    }
-
-    /// Returns the refusal for a command that needs a newer version of the rules.
-    public static Refusal needsNewerRules(int needed, int version) {
-        return new Refusal.Conflict("this needs cluster version " + needed + ", but version "
-                + version + " is in effect; run `bell upgrade` once every node runs the new"
-                + " binary");
     }
 
     /// Applies one entry; the state changes atomically. Returns its [RunningEntry#outcomes].
@@ -170,7 +172,7 @@ public final class Machine implements ChangeFeed {
         var start = new RunningEntry.Start(rows, catalog(), calls, limits, reporter.interest());
         if (MutationPayload.isOne(payload)) return () -> new MutationEntry(start, payload, budget);
         if (Payload.isMarker(payload)) return () -> new MarkerEntry(start, payload, versionMax);
-        return () -> legacy.begin(start, payload, budget);
+        return () -> new CommandEntry(start, payload, budget);
     }
 
     /// Whether an entry must begin again, because the tables were replaced or it has noted no changes for a new follower.
@@ -314,21 +316,10 @@ public final class Machine implements ChangeFeed {
         return new RunningEntry.Start(rows, layers.catalog(), calls, limits, reporter.interest());
     }
 
-    /// Begins to try out the next entries. That is valid until the tables change.
-    ///
-    /// @param stamp of these entries
-    public DryRun dryRun(Stamp stamp) {
-        return dryRunAt(EntryClocks.after(storage, stamp, version()));
-    }
-
-    /// Begins to run scripts that read the current state.
+    /// Begins to try out requests on the current state. That is valid until the tables change.
     public DryRun dryRun() {
-        return dryRunAt(storage.metadata().stamp());
-    }
-
-    private DryRun dryRunAt(Stamp now) {
-        var keyspace = ChangedKeyspace.forDryRun(applied.rows(), applied.catalog(), now);
-        return new DryRun(this, keyspace, limits, legacy);
+        return new DryRun(this, ChangedKeyspace.forDryRun(applied.rows(), applied.catalog(),
+                storage.metadata().stamp()), limits);
     }
 
     @Override
@@ -394,9 +385,9 @@ public final class Machine implements ChangeFeed {
         return usedKeys;
     }
 
-    /// Returns the usual limits, which allow the empty key from version 5 of the rules on.
+    /// Returns the usual limits, which allow the empty key.
     public Limits keyLimits() {
-        return version() >= RulesVersion.V5 ? limitsWithEmptyKey : limits;
+        return limitsWithEmptyKey;
     }
 
     /// See [AppliedKeyspace#takeEarliestEnd].

@@ -103,7 +103,7 @@ public final class OpenEntry {
         this.now = EntryClocks.after(start.rows(), stamp, before.version());
         this.limits = limits;
         this.host = host;
-        this.pollFinder = new PollFinder(now, start.calls(), before.version());
+        this.pollFinder = new PollFinder(now, start.calls());
         this.workerSigns = new WorkerSigns(start.calls());
         this.work = new Work(Long.MAX_VALUE, Long.MAX_VALUE, host.budget());
         this.journal = new Journal(limits.pieceBytes());

@@ -35,8 +35,6 @@ public record Payload(int newVersion, Stamp stamp, List<Bytes> expiredKeys,
     private static final int DATED_COMMANDS = -3;
     private static final int DATED_EXPIRED_KEYS = -4;
     private static final int MARKER_BYTES = 4;
-    /// Offset of the elapsed time in a marker.
-    private static final int ELAPSED_AT = 8;
     /// Length of the longest marker.
     private static final int UPGRADE_BYTES = 24;
 
@@ -96,11 +94,6 @@ public record Payload(int newVersion, Stamp stamp, List<Bytes> expiredKeys,
     /// Returns the version that a marker [names][#isUpgrade].
     public static int versionOf(byte[] upgrade) {
         return ByteBuffer.wrap(upgrade).getInt(MARKER_BYTES);
-    }
-
-    /// Returns [Stamp#elapsedMillis] of a marker that names a version.
-    public static long elapsedMillis(byte[] upgrade) {
-        return ByteBuffer.wrap(upgrade).getLong(ELAPSED_AT);
     }
 
     /// Returns the keys that the state machine reads to apply this payload.

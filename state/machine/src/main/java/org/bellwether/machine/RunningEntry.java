@@ -31,7 +31,7 @@ public interface RunningEntry {
     /// Lets the tables [prepare][RowStorage#prepare] the commit of a finished entry, if it is large.
     default void prepareCommit(RowStorage storage) {}
 
-    /// Returns one outcome for each command. Only [LegacyEntries] contain commands.
+    /// Returns one outcome for each command. Only a [CommandEntry] has commands.
     default List<Outcome> outcomes() {
         return List.of();
     }

@@ -12,7 +12,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Versioned;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
@@ -36,7 +35,7 @@ class CommandCostTest {
             Limits.DEFAULT.forWritesOf(Limits.WRITE_BYTES_MIN), 1 << 20);
 
     private final MemoryStorage tables = new MemoryStorage();
-    private final Machine machine = new Machine(tables, RedisCommands.ALL, LegacyRules.ALL);
+    private final Machine machine = new Machine(tables, RedisCommands.ALL);
     private long allocatedBytes;
     private long rowsRead;
     private long logBytes;

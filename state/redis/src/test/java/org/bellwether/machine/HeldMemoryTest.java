@@ -17,7 +17,6 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.redis.Calls;
@@ -37,7 +36,7 @@ class HeldMemoryTest {
     private static final String LONG = "x".repeat(1_000);
 
     private final LeadingMachine large = new LeadingMachine();
-    private final Machine small = new Machine(large.tables, RedisCommands.ALL, LegacyRules.ALL,
+    private final Machine small = new Machine(large.tables, RedisCommands.ALL,
             RulesVersion.NEWEST,
             Limits.DEFAULT,
             HELD_BYTES_MAX);
@@ -60,7 +59,7 @@ class HeldMemoryTest {
         }
     }
 
-    private static Read.AnyQuery query(String line) {
+    private static Read.DefinedQuery query(String line) {
         var words = line.split(" ", -1);
         return new Read.DefinedQuery(Calls.of(words[0],
                 Arrays.copyOfRange(words, 1, words.length)), 0, 0);

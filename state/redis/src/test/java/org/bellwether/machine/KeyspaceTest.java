@@ -47,13 +47,13 @@ class KeyspaceTest {
         apply(push("list"));
     }
 
-    private static Command.AnyCall push(String key) {
+    private static Command.DefinedCall push(String key) {
         return call("RPUSH", Stream
                 .concat(Stream.of(key), Collections.nCopies(ELEMENTS, ELEMENT).stream())
                 .toArray(String[]::new));
     }
 
-    private static Command.AnyCall call(String command, String... arguments) {
+    private static Command.DefinedCall call(String command, String... arguments) {
         return new Command.DefinedCall(Calls.of(command, arguments));
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
@@ -15,7 +16,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.function.Consumer;
 import org.bellwether.api.Limits;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.DirectHost;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
@@ -34,7 +34,7 @@ public final class LeadingMachine {
             Limits.DEFAULT.forWritesOf(Limits.WRITE_BYTES_MIN), 1 << 20);
 
     public final MemoryStorage tables = new MemoryStorage();
-    public final Machine machine = new Machine(tables, RedisCommands.ALL, LegacyRules.ALL);
+    public final Machine machine = new Machine(tables, RedisCommands.ALL);
     /// The time of [#write] and [#tick].
     private Stamp now;
     private long seed;
@@ -63,6 +63,20 @@ public final class LeadingMachine {
     /// Executes and applies one entry, and returns its payload.
     byte[] lead(long millis, Consumer<OpenEntry> writes) {
         return lead(new Stamp(millis, millis), writes);
+    }
+
+    /// Executes commands in one entry, and returns their outcomes.
+    List<Outcome> writeAll(Stamp stamp, Command... commands) {
+        var outcomes = new ArrayList<Outcome>();
+        lead(stamp, entry -> {
+            for (var command : commands)
+                outcomes.add(entry.perform(command, (_, _) -> Bytes.EMPTY));
+        });
+        return outcomes;
+    }
+
+    void removeDue(Stamp stamp, List<Bytes> keys) {
+        lead(stamp, entry -> entry.removeDue(keys));
     }
 
     private byte[] lead(Stamp stamp, Consumer<OpenEntry> writes) {

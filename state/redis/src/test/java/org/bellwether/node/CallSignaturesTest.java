@@ -20,7 +20,6 @@ import org.bellwether.api.WaitForm;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
-import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,11 +104,6 @@ class CallSignaturesTest {
         @Override
         public WaitForm waitForm() {
             return WaitForm.NONE;
-        }
-
-        @Override
-        public int firstVersion(List<Bytes> arguments) {
-            return RulesVersion.V4;
         }
 
         @Override

@@ -100,7 +100,7 @@ class CollectionsOnFaultyDiskTest {
                 assertInstanceOf(Outcome.Applied.class, write(command(line)), line).result(), line);
     }
 
-    private static Read.AnyQuery readAll(String key) {
+    private static Read.DefinedQuery readAll(String key) {
         return new Read.DefinedQuery(call(switch (key) {
             case "hash" -> "HGETALL hash";
             case "set" -> "SMEMBERS set";

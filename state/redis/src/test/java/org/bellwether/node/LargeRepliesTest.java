@@ -21,7 +21,6 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.ReplySplitter.Part;
 import org.bellwether.redis.Calls;
@@ -46,7 +45,7 @@ class LargeRepliesTest {
     private static final Command.Plain COUNT = call("HINCRBY", "counts", "a", "1");
 
     private final ReplySplitter splitter = new ReplySplitter(Limits.DEFAULT.frameBytesMax(),
-            Limits.DEFAULT.entryBytesMax(), LegacyRules.ALL);
+            Limits.DEFAULT.entryBytesMax());
     private LocalCluster cluster;
     private RunningNode replica;
 

@@ -29,7 +29,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.frontend.connections.RateLimitedLogger;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.NullMarked;
@@ -73,7 +72,6 @@ class ArchitectureTest {
             layer("transport").uses("raft", "storage").libraries(SLF4J),
             layer("node").uses("disk", "raft", "log", "storage", "machine", "transport")
                     .libraries(SLF4J),
-            layer("legacy").uses("raft", "log", "storage", "machine", "node"),
             layer("importing").of("archive.resp", "archive.importing..").uses("machine", "redis")
                     .libraries(JAVAX, HASH4J),
             layer("archive").of("archive.exporting", "archive.backups..")
@@ -88,12 +86,12 @@ class ArchitectureTest {
                     "com.google.protobuf.."),
             layer("server")
                     .uses("disk", "raft", "log", "storage", "rocksdb", "machine", "redis",
-                            "transport", "node", "legacy", "archive", "frontend", "http", "resp")
+                            "transport", "node", "archive", "frontend", "http", "resp")
                     .libraries(JAVAX, MANAGEMENT, "jdk.jfr..", SLF4J, NETTY, "io.micrometer..",
                             "io.prometheus..", "com.fasterxml.uuid.."),
             layer("embedded").uses("frontend", "server").libraries(JAVAX),
             layer("simulation").uses("disk", "raft", "log", "storage", "machine", "redis",
-                    "transport", "node", "legacy", "frontend", "resp").libraries(NETTY),
+                    "transport", "node", "frontend", "resp").libraries(NETTY),
             layer("cli")
                     .uses("disk", "raft", "storage", "redis", "node", "importing", "archive",
                             "frontend", "http", "resp", "etcd", "server", "simulation")
@@ -183,7 +181,7 @@ class ArchitectureTest {
     @ParameterizedTest
     @ValueSource(strings = {"frontend..", "http..", "resp..", "etcd.."})
     void frontEndsUseNoPackageOfTheNode(String frontEnd) {
-        forbid(frontEnd, "raft..", "log..", "transport..", "node..", "legacy..", "machine..",
+        forbid(frontEnd, "raft..", "log..", "transport..", "node..", "machine..",
                 "storage..");
     }
 
@@ -202,22 +200,6 @@ class ArchitectureTest {
                 .resideInAnyPackage(
                         Stream.of(used).map(name -> ROOT + "." + name).toArray(String[]::new))
                 .check(OURS);
-    }
-
-    @Test
-    void frontEndsAskForCapabilities_andNotForVersions() {
-        noClasses().that()
-                .resideInAnyPackage(ROOT + ".resp..", ROOT + ".http..",
-                        ROOT + ".etcd..")
-                .should().callMethod(KeyValueStore.class, "executesOnLeader").check(OURS);
-    }
-
-    @Test
-    void onlyTheWiringKnowsTheLegacyRules() {
-        noClasses()
-                .that(resideOutsideOfPackages(ROOT + ".legacy", ROOT + ".server",
-                        ROOT + ".server.offline", ROOT + ".simulation.."))
-                .should().dependOnClassesThat().resideInAPackage(ROOT + ".legacy").check(OURS);
     }
 
     @Test
@@ -255,7 +237,7 @@ class ArchitectureTest {
     @Test
     void pureModulesUseNoClockThreadRandomnessOrFile() {
         var pure = noClasses().that().resideInAnyPackage(ROOT + ".raft..", ROOT + ".machine..",
-                ROOT + ".redis..", ROOT + ".legacy");
+                ROOT + ".redis..");
         pure.should().dependOnClassesThat(resideInAnyPackage("java.util.concurrent..",
                 "java.util.random..", "java.security..", "java.nio.file..", "java.nio.channels..",
                 "java.net..", "java.util.logging..", "org.slf4j..")
@@ -299,7 +281,6 @@ class ArchitectureTest {
     void coreUsesNoSaltedIterationOrder() {
         noClasses().that()
                 .resideInAnyPackage(ROOT + ".raft..", ROOT + ".machine..", ROOT + ".redis..",
-                        ROOT + ".legacy",
                         ROOT + ".node..", ROOT + ".log..", ROOT + ".storage")
                 .should().callMethodWhere(describe("creates a collection with a salted order",
                         call -> (call.getTargetOwner().isEquivalentTo(Set.class)

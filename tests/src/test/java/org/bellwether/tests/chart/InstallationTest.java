@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /// The ways to get a cluster, each in a namespace of its own.
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class InstallationTest {
+    private static final String RESTART_ALL = "kubectl delete pod bellwether-0 bellwether-1 bellwether-2";
+    private static final String PREVIOUS = "previous";
     private static LocalKubernetes kubernetes;
 
     @BeforeAll
@@ -124,6 +124,7 @@ class InstallationTest {
             var cluster = release.clusterId();
 
             apply(release, "cat packaging/kubernetes.yaml");
+            shell.run(RESTART_ALL);
             release.awaitRollout();
             release.bell("upgrade");
             release.bell("config redeliver-prefixes app:queue");
@@ -145,48 +146,56 @@ class InstallationTest {
         }
     }
 
-    /// @param newSetting needs a newer cluster version than that of the release
-    @ParameterizedTest
-    @CsvSource({"0.3.0, a32d54d2, redeliver-all", "0.4.0, 41e19766, redeliver-auto"})
-    void fromTheReleasedChart_back_andForwardAgain(String old, String commit, String newSetting)
+    private static void installReleasedChart(HelmRelease release, String old, String commit)
             throws IOException {
         kubernetes.importReleasedImage(commit, "localhost/bellwether:" + old);
-        try (var release = new HelmRelease(kubernetes, "chart-" + commit)) {
-            var shell = release.shell;
-            shell.run(
-                    "git archive --prefix %s/ %s:packaging | tar -x -C $K".formatted(old, commit));
-            shell.run("helm install bellwether $K/" + old + "/chart" + VALUES + WAIT);
+        release.shell.run(
+                "git archive --prefix %s/ %s:packaging | tar -x -C $K".formatted(old, commit));
+        release.shell.run("helm install bellwether $K/" + old + "/chart --set image.tag=" + old + VALUES + WAIT);
+        release.awaitVoters(3);
+    }
+
+    @Test
+    void fromAChartBelowTheFloor_allPodsRestartAtOnce() throws IOException {
+        try (var release = new HelmRelease(kubernetes, "chart-old")) {
+            installReleasedChart(release, "0.4.0", "41e19766");
+            release.bell("put greeting hello");
+
+            release.shell.run("helm upgrade bellwether packaging/chart" + VALUES);
+            release.shell.run(RESTART_ALL);
+            release.awaitRollout();
             release.awaitVoters(3);
+            release.bell("upgrade");
+            assertContains("hello", release.bell("get greeting"));
+        }
+    }
+
+    @Test
+    void fromTheReleasedChart_back_andForwardAgain() throws IOException {
+        try (var release = new HelmRelease(kubernetes, "chart-previous")) {
+            installReleasedChart(release, PREVIOUS, "9943e6e6");
             var cluster = release.clusterId();
             var upgrade = "helm upgrade bellwether packaging/chart" + VALUES;
             try (var traffic = new JobTraffic(kubernetes, release,
                     "kubectl exec bellwether-0 -- bell ca show --timeout 60s")) {
-                traffic.survives("upgrade", () -> roll(release, upgrade, old, 0));
+                traffic.survives("upgrade", () -> roll(release, upgrade, 0));
                 traffic.survives("rollback",
-                        () -> roll(release, "helm rollback bellwether", old, 3));
-                traffic.survives("second upgrade", () -> roll(release, upgrade, old, 0));
-                assertContains("bell upgrade", shell.refusal(
-                        "kubectl exec bellwether-0 -- bell config " + newSetting
-                                + " yes --timeout 60s"));
-                traffic.survives("finalizing", () -> {
-                    release.bell("upgrade");
-                    release.bell("config " + newSetting + " yes");
-                });
+                        () -> roll(release, "helm rollback bellwether", 3));
+                traffic.survives("second upgrade", () -> roll(release, upgrade, 0));
+                traffic.survives("finalizing", () -> release.bell("upgrade"));
             }
             assertEquals(cluster, release.clusterId());
         }
     }
 
     /// @param oldPods how many pods must run the old release after the command
-    private static void roll(HelmRelease release, String command, String old, int oldPods) {
+    private static void roll(HelmRelease release, String command, int oldPods) {
         release.shell.run(command + WAIT);
         release.awaitRollout();
         release.awaitVoters(3);
-        var versions = release.shell
-                .run("for pod in 0 1 2; do kubectl exec bellwether-$pod -- bell version; done");
-        assertEquals(oldPods,
-                versions.lines().filter(line -> line.startsWith("Bellwether " + old + " ")).count(),
-                versions);
+        var images = release.shell.run("for pod in 0 1 2; do kubectl get pod bellwether-$pod"
+                + " -o jsonpath='{.spec.containers[0].image}'; echo; done");
+        assertEquals(oldPods, images.lines().filter(line -> line.endsWith(PREVIOUS)).count(), images);
     }
 
     /// The real scheduler places the pods on hosts that have no kubelet.

@@ -86,11 +86,12 @@ class ThreeMachinesTest {
         awaitRecovery(1);
 
         var secret = Typed.run(0, "ca", "secret").strip();
-        for (int node = 1; node <= 3; node++) {
+        for (int node = 1; node <= 3; node++)
             container(node).stop();
+        for (int node = 1; node <= 3; node++)
             startListed(node, secret);
+        for (int node = 1; node <= 3; node++)
             awaitRecovery(node);
-        }
         awaitLog(1, "has adopted the secret");
         container(1).awaitShell("bell upgrade");
 

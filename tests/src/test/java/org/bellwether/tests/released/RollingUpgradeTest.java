@@ -1,5 +1,6 @@
 package org.bellwether.tests.released;
 
+import org.junit.jupiter.params.provider.EnumSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -48,20 +49,19 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.RedisClient;
-import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.params.SetParams;
 
-/// Upgrades clusters of an [OldRelease] one node at a time.
+/// Upgrades clusters of the previous release one node at a time, and older ones all at once.
 @Tag("long")
 @Timeout(600)
 class RollingUpgradeTest {
     private static final List<Integer> NODES = List.of(1, 2, 3);
+    private static final OldRelease PREVIOUS = OldRelease.V0_6_0;
     private static final long LIFETIME_MILLIS = Duration.ofHours(1).toMillis();
-    /// Needs version 4 of the rules.
+    /// The first release cannot store it.
     private static final long FAR_DATE = 9_223_372_036_854_770_000L;
 
     @TempDir
@@ -86,64 +86,41 @@ class RollingUpgradeTest {
     @ParameterizedTest
     @ValueSource(strings = {"rocksdb", "memory"})
     void upgradeCanBeTakenBackUntilTheOperatorConfirmsIt(String storage) {
-        create(OldRelease.FIRST, "--storage", storage);
-
+        create(PREVIOUS, "--storage", storage);
         restart(1, BellProcess::start);
-        Typed.run(Exit.OK, "transfer", "n1", "--node", http(1));
+        transferTo(1);
         var refused = Typed.run(Exit.NO, "upgrade", "--node", http(1));
         assertTrue(refused.contains("n2, n3"), refused);
         restart(2, BellProcess::start);
         restart(3, BellProcess::start);
         Await.until("the announcement", () -> status().contains("or it happens at"));
-        ask(2, client -> {
-            var tooNew = assertThrows(JedisDataException.class,
-                    () -> client.pexpireAt(keys.getFirst(), FAR_DATE));
-            assertTrue(String.valueOf(tooNew.getMessage()).contains("bell upgrade"));
-            var noTypes = assertThrows(JedisDataException.class, () -> client.rpush("list", "a"));
-            assertTrue(String.valueOf(noTypes.getMessage()).contains("bell upgrade"));
-        });
 
         for (int node : NODES)
-            restart(node, OldRelease.FIRST::start);
+            restart(node, PREVIOUS::start);
         for (int node : NODES)
             restart(node, BellProcess::start);
         upgrade();
-        for (int node : NODES)
-            checkKeys(node);
+        NODES.forEach(this::checkKeys);
         assertFalse(status().contains("bell upgrade"));
-        ask(2, client -> {
-            assertEquals(1, client.pexpireAt(keys.getFirst(), FAR_DATE));
-            assertEquals(FAR_DATE, client.pexpireTime(keys.getFirst()));
-            client.rpush("list", Collections.nCopies(1_000, "element").toArray(String[]::new));
-            client.hset("hash", "field", "value");
-        });
-        ask(3, client -> {
-            assertEquals(List.of("list", "element"), client.blpop(30, "list"));
-            assertEquals(999, client.llen("list"));
-            assertEquals("value", client.hget("hash", "field"));
-        });
         Typed.run(Exit.OK, "verify", "--node", http(1));
 
         stop(3);
-        try (var tooOld = OldRelease.FIRST.start(options(3))) {
+        try (var tooOld = PREVIOUS.start(options(3))) {
             assertNotEquals(Exit.OK, tooOld.awaitExit());
         }
         start(3, BellProcess::start);
-        Await.until("n3 to serve", () -> Typed.run("get", keys.getLast(), "--node", http(3))
-                .equals(keys.getLast()));
+        checkKeys(3);
     }
 
     /// Each node leads in turn, while one, two and all of them have today's program, and on
     /// the way back.
     @ParameterizedTest
-    @CsvSource({"V0_2_0, rocksdb", "V0_2_0, memory", "V0_3_0, rocksdb", "V0_3_0, memory",
-            "V0_4_0, rocksdb", "V0_5_0, rocksdb", "V0_6_0, rocksdb"})
-    void leasesHistoryAndIdempotencyKeysWorkInAMixedCluster(OldRelease release, String storage) {
-        create(release, "--storage", storage);
+    @ValueSource(strings = {"rocksdb", "memory"})
+    void leasesHistoryAndIdempotencyKeysWorkInAMixedCluster(String storage) {
+ create(PREVIOUS, "--storage", storage);
         var application = new CoordinatingApplication(node -> address(node, 0));
 
-        for (var program : List.<Function<String[], BellProcess>>of(BellProcess::start,
-                release::start)) {
+        for (var program : List.<Function<String[], BellProcess>>of(BellProcess::start, PREVIOUS::start)) {
             for (int node : NODES) {
                 restart(node, program);
                 for (int leader : NODES) {
@@ -157,7 +134,7 @@ class RollingUpgradeTest {
 
     @Test
     void clusterOfThePreviousVersionIsFinalized() {
-        create(OldRelease.V0_4_0);
+        create(PREVIOUS);
         var application = new CoordinatingApplication(node -> address(node, 0));
         for (int node : NODES)
             restart(node, BellProcess::start);
@@ -170,11 +147,11 @@ class RollingUpgradeTest {
         Typed.run(Exit.OK, "verify", "--node", http(1), "--timeout", "30s");
     }
 
-    /// Node 1 stays at 0.4.0, first as the leader and then as a replica.
+    /// Node 1 keeps the previous release, first as the leader and then as a replica.
     @Test
     @EnabledIf("org.bellwether.resp.RealRedis#hasVersion7")
     void mixedPipelinesGiveTheRepliesOfRedisDuringAnUpgrade() throws IOException {
-        create(OldRelease.V0_4_0);
+        create(PREVIOUS);
         restart(2, BellProcess::start);
         restart(3, BellProcess::start);
         try (var redis = new RealRedis(dir); var theirs = redis.connect()) {
@@ -201,7 +178,7 @@ class RollingUpgradeTest {
 
     @Test
     void upgradedClusterBecomesSecureWhileClientsWrite() throws InterruptedException {
-        create(OldRelease.FIRST);
+ create(OldRelease.FIRST);
         var login = new AtomicReference<>(Credentials.NONE);
         var acknowledged = new ConcurrentSkipListSet<String>();
         var writes = new AtomicBoolean(true);
@@ -211,15 +188,9 @@ class RollingUpgradeTest {
             Await.until("further writes", () -> acknowledged.size() > before + 20);
         };
 
-        assertTrue(Typed.run(Exit.NO, "secure", "--node", http(1), "--timeout", "30s")
-                .contains("older binary"));
-        for (int node : NODES) {
-            restart(node, BellProcess::start);
-            awaitWrites.run();
-        }
-        assertTrue(Typed.run(Exit.NO, "secure", "--node", http(1), "--timeout", "30s")
-                .contains("bell upgrade"));
-        upgrade();
+        awaitWrites.run();
+        replaceAllAtOnce();
+        awaitWrites.run();
         Typed.run(Exit.OK, "secure", "--node", http(1), "--timeout", "30s");
         var password = addUser();
         login.set(Credentials.ofUser(trust(), SecureApplication.USER, password.getBytes(UTF_8)));
@@ -241,27 +212,34 @@ class RollingUpgradeTest {
         Typed.run(Exit.OK, "verify", "--node", http(1));
     }
 
-    @Test
-    void secureClusterKeepsItsScriptsAndWaitingClients() {
-        create(OldRelease.V0_1_0);
+    private SecureApplication createSecure(OldRelease release) {
+        create(release);
         Typed.run(Exit.OK, "secure", "--node", http(1), "--timeout", "30s");
         var password = addUser();
         var tls = trust();
         Typed.run(Exit.OK, "secure", "--require", "--node", http(1), "--timeout", "30s");
-        var application = new SecureApplication(node -> address(node, 2), tls, password);
+        return new SecureApplication(node -> address(node, 2), tls, password);
+    }
 
+    @Test
+    void secureClusterKeepsItsWaitingClients() {
+        var application = createSecure(PREVIOUS);
         // A new replica of an old leader, and then a new leader of old replicas.
         replace(3, application);
         application.expectPopsToOutlast(NODES, 2, () -> transferTo(3));
         replace(2, application);
         replace(1, application);
-        var listKeys = "return redis.call('KEYS', 'app:w*')";
+        application.expectPopsToOutlast(NODES, 1, this::upgrade);
+        Typed.run(Exit.OK, "verify", "--node", http(1));
+    }
+
+    @Test
+    void scriptsInTheMembershipMoveToTheTables() {
+        var application = createSecure(OldRelease.V0_1_0);
+        replaceAllAtOnce();
+        replace(3, application);
         try (var client = application.connect(1)) {
-            assertThrows(JedisDataException.class, () -> client.eval(listKeys));
-            application.expectPopsToOutlast(NODES, 1, this::upgrade);
-            assertEquals(List.of("app:writes"), client.eval(listKeys));
-            // This moves the earlier scripts from the membership to the tables.
-            client.scriptLoad(listKeys);
+            client.scriptLoad("return 'the first change'");
         }
         // After a restart, a node has only the scripts that are replicated.
         for (int node : NODES)
@@ -269,23 +247,57 @@ class RollingUpgradeTest {
         Typed.run(Exit.OK, "verify", "--node", http(1));
     }
 
-    @Test
-    void todaysCommandsSayWhatAnOlderNodeLacks() {
-        start(1, OldRelease.V0_3_0::start, "--new");
-        var settings = Typed.run(Exit.OK, "config", "--node", http(1), "--timeout", "30s");
-        assertTrue(settings.contains("redeliver-prefixes") && !settings.contains("redeliver-all"),
-                settings);
-        assertTrue(Typed.run(Exit.USAGE, "config", "redeliver-all", "--node", http(1))
-                .contains("upgrade it"));
-        Typed.run(Exit.USAGE, "config", "redeliver-all", "yes", "--node", http(1));
-        Typed.run(Exit.OK, "config", "redeliver-prefixes", "queue:", "--node", http(1));
-        assertTrue(Typed.run(Exit.UNAVAILABLE, "queues", "--node", http(1)).contains("upgrade it"));
-        Typed.run(Exit.OK, "status", "--node", http(1));
+    @ParameterizedTest
+    @EnumSource(names = {"FIRST", "V0_1_0", "V0_5_0"})
+    void nodeExitsBesideAnOlderRelease_whichGoesOn(OldRelease release) {
+        create(release);
+        transferTo(1);
+        restart(3, release::start);
+
+        stop(3);
+        try (var tooNew = BellProcess.start(options(3))) {
+            assertEquals(Exit.HALTED, tooNew.awaitExit());
+            assertTrue(tooNew.text().contains("n1 runs an older release"), tooNew::text);
+        }
+        ask(2, client -> client.set("meanwhile", "written"));
+        start(3, release::start);
+        checkKeys(3);
+
+        replaceAllAtOnce();
+        upgrade();
+        NODES.forEach(this::checkKeys);
+        ask(2, client -> {
+            assertEquals("written", client.get("meanwhile"));
+            assertEquals(1, client.pexpireAt(keys.getFirst(), FAR_DATE));
+            assertEquals(FAR_DATE, client.pexpireTime(keys.getFirst()));
+            client.rpush("list", Collections.nCopies(1_000, "element").toArray(String[]::new));
+        });
+        ask(3, client -> assertEquals(List.of("list", "element"), client.blpop(30, "list")));
+        Typed.run(Exit.OK, "verify", "--node", http(1));
+    }
+
+    /// Only the upgraded node has the last write, so only it can be elected.
+    @ParameterizedTest
+    @EnumSource(names = {"FIRST", "V0_5_0"})
+    void leaderWithoutAnUpgradedMajorityExits_andRaisesNothing(OldRelease release) {
+        create(release);
+        transferTo(1);
+        stop(2);
+        ask(1, client -> client.set("last", "written"));
+        running.values().forEach(BellProcess::close);
+
+        start(2, release::start);
+        try (var tooNew = BellProcess.start(options(1))) {
+            assertEquals(Exit.HALTED, tooNew.awaitExit());
+            assertTrue(tooNew.text().contains("n2 runs an older release"), tooNew::text);
+        }
+        start(1, release::start);
+        ask(2, client -> assertEquals("written", client.get("last")));
     }
 
     @Test
     void upgradeFailsWhileTheLeaderIsOlderThanAnotherNode() {
-        create(OldRelease.V0_3_0);
+ create(PREVIOUS);
         Typed.run(Exit.OK, "upgrade", "--node", http(1), "--timeout", "30s");
         restart(2, BellProcess::start);
         transferTo(1);
@@ -296,16 +308,10 @@ class RollingUpgradeTest {
         Typed.run(Exit.NO, "upgrade", "--node", http(2), "--timeout", "30s");
     }
 
-    @Test
-    void statusAdvisesTheUpgradeBeforeASettingThatNeedsIt() {
-        create(OldRelease.V0_3_0);
-        restart(1, BellProcess::start);
-        Typed.run(Exit.OK, "transfer", "n1", "--node", http(1));
-        ask(1, client -> {
-            client.rpush("jobs", Collections.nCopies(30, "job").toArray(String[]::new));
-            client.lpop("jobs", 20);
-        });
-        Await.until("the advice", () -> status().contains("'jobs'; after `bell upgrade`"));
+    private void replaceAllAtOnce() {
+        NODES.forEach(this::stop);
+        NODES.forEach(node -> running.put(node, BellProcess.start(options(node))));
+        running.values().forEach(process -> process.awaitLine("serving"));
     }
 
     /// Restarts a node with today's program, while clients wait on the others.

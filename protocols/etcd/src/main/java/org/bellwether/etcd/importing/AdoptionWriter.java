@@ -52,9 +52,9 @@ final class AdoptionWriter {
         return askState(cluster).getNote();
     }
 
-    /// Whether database 0 has keys. A node of release 0.3.0 sends no count, and shows only strings.
+    /// Whether database 0 has keys.
     static boolean hasKeys(GatewayClient cluster) {
-        return askState(cluster).getKeys() > 0 || new KeyCursor(cluster, 0).peek() != null;
+        return askState(cluster).getKeys() > 0;
     }
 
     private static ImportResponse askState(GatewayClient cluster) {

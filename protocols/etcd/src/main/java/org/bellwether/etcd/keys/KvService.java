@@ -68,7 +68,7 @@ public final class KvService {
         // An operator's look at all keys must not begin to record queues and caches.
         boolean isSurvey = range.prefix().isEmpty() && request.getLimit() == 0
                 && (request.getKeysOnly() || request.getCountOnly());
-        if (isSurvey || isOneKey && !node.hasSeparateHistories()) {
+        if (isSurvey) {
             answer.run();
         } else if (request.getSerializable()) {
             node.suggestHistory(rpc, selection.count(range), range);

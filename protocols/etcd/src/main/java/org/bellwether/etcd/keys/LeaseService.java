@@ -22,7 +22,6 @@ import org.bellwether.etcd.rpc.RpcMethod;
 import org.bellwether.etcd.rpc.RpcRoutes;
 import org.bellwether.etcd.store.EtcdNode;
 import org.bellwether.etcd.store.EtcdTerms;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.connections.RequestStatistics;
 import org.bellwether.frontend.security.Permission;
 
@@ -69,7 +68,7 @@ public final class LeaseService {
     private void grant(Rpc rpc, LeaseGrantRequest request) {
         node.tryWrite(rpc, grantOf(request, rpc.store().login().user()), outcome -> {
             if (outcome instanceof Outcome.Refused(Refusal.Conflict _) && request.getID() != 0
-                    && Capability.LEASES.isIn(node.store()))
+)
                 throw RpcError.Known.LEASE_EXISTS.error();
             var lease = leaseIn(outcome);
             rpc.answer(responseFor(lease.id()).setTTL(lease.ttlMillis() / 1_000).build());

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.Map;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.NoteEdit;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.Login;
 import org.bellwether.frontend.security.LoginTokens;
@@ -81,7 +80,7 @@ final class TokenRenewals {
         long now = store.clusterMillis();
         // A node that is out of touch may have a wrong time.
         if (Math.abs(now - triedMillis) < SAVE_INTERVAL.toMillis()
-                || store.node().notReady() != null || !Capability.CLUSTER_SETTINGS.isIn(store))
+                || store.node().notReady() != null)
             return;
         triedMillis = now;
         var saved = note();

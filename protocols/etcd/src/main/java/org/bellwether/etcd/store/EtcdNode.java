@@ -20,7 +20,6 @@ import org.bellwether.etcd.proto.Header;
 import org.bellwether.etcd.proto.HeaderOnly;
 import org.bellwether.etcd.rpc.Rpc;
 import org.bellwether.etcd.rpc.RpcError;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +33,6 @@ public final class EtcdNode {
     private final ClusterSecurity security;
     private long clusterId;
     private boolean isRenewingHistory;
-    private boolean hasSeparateHistories;
     /// The newest revision that a client of this node was told.
     private Revision told = Revision.NONE;
 
@@ -135,22 +133,14 @@ public final class EtcdNode {
 
     /// Begins a history without waiting, for a read that must work without a leader.
     public void suggestHistory(Rpc rpc, StoreRequest request, KeyRange keys) {
-        var keep = hasSeparateHistories() ? missingHistory(keys) : null;
+        var keep = missingHistory(keys);
         if (keep != null && rpc.store().refusalOf(request) == null) renewHistory(keep);
     }
 
-    public boolean hasSeparateHistories() {
-        if (!hasSeparateHistories) hasSeparateHistories = Capability.SEPARATE_HISTORIES.isIn(store);
-        return hasSeparateHistories;
-    }
-
-    /// Returns null if nothing has to begin. A cluster with a single history cannot answer for a range
-    /// across prefixes, so it records all keys, unless the settings confine that.
+    /// Returns null if nothing has to begin.
     private @Nullable KeepHistory missingHistory(KeyRange keys) {
         if (keys.isEmpty() || store.historyOf(keys) != HistoryState.NOT_BEGUN) return null;
-        boolean isConfined = hasSeparateHistories()
-                || store.historyOf(KeyRange.ALL) == HistoryState.FORBIDDEN;
-        return new KeepHistory(isConfined ? keys : KeyRange.ALL, true);
+        return new KeepHistory(keys, true);
     }
 
     /// Called when a watch finds that the history begins after a revision. If that is the newest one, a

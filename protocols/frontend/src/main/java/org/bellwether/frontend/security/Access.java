@@ -165,7 +165,7 @@ public final class Access {
     /// no secret, and a user that may run them may stop them.
     private Refusal.@Nullable Forbidden check(RequestPart part) {
         var request = part.request();
-        if (request instanceof Command.Change && !(request instanceof Command.SetScripts)
+        if (request instanceof Command.Change
                 && !(request instanceof Command.StopProgram))
             return forbidden("change the cluster");
         if (request instanceof SettingsEdit || request instanceof NoteEdit

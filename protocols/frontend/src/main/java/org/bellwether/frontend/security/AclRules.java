@@ -41,7 +41,7 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<Glob
         this(patterns, commands, List.of(), List.of());
     }
 
-    /// Whether only programs with version 5 of the cluster's rules can read these.
+    /// Whether these need the detailed form of their encoding.
     public boolean isDetailed() {
         return !globs.isEmpty() || !commandRules.isEmpty();
     }

@@ -23,7 +23,7 @@ record AuditedChange(String action, String detail) {
             case Command.Transfer(var to) -> one("transfer", to == null ? "" : to.toString());
             case Command.SetVoters(int target) -> one("voters", Integer.toString(target));
             case Command.SetLeaseReads(boolean on) -> one("lease_reads", on ? "on" : "off");
-            case Command.SetScripts _, Command.StopProgram _ -> List.of();
+            case Command.StopProgram _ -> List.of();
             case Command.Upgrade _ -> one("upgrade", "");
             case Command.SetSecurity(var next) -> before == null
                     ? one("security_enabled", "")

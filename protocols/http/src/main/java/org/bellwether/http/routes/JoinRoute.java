@@ -12,7 +12,6 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.Invitation;
 import org.bellwether.frontend.security.Permission;
@@ -54,15 +53,6 @@ public final class JoinRoute {
                 address("peer", parameters.required("peer")),
                 address("http", parameters.required("http")), parameters.flag("standby"));
         var timeout = parameters.remainingOptions(store).timeout();
-        if (join.standby() && !Capability.STANDBYS.isIn(store)) {
-            // A node that is catching up may not know the cluster's version yet.
-            var notReady = store.node().notReady();
-            exchange.answer(notReady != null
-                    ? ProblemResponse.notReady(notReady)
-                    : ProblemResponse.of(new Outcome.Refused(
-                            new Refusal.Conflict("a standby can join only after `bell upgrade`"))));
-            return;
-        }
         var secret = ConnectionLogin.invitation(exchange.head());
         var settings = security.settings();
         if (secret == null || settings == null) {

@@ -18,7 +18,6 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.AclText;
 import org.bellwether.frontend.security.PasswordHash;
@@ -344,12 +343,6 @@ final class AclCommands {
             var server = request.session().server();
             var user = new AclChange(server.commands().complete(), settings, name).apply(rules,
                     hashes);
-            if (user.aclRules().isDetailed()
-                    && !Capability.DETAILED_PERMISSIONS.isIn(server.store())) {
-                throw new IllegalArgumentException(
-                        "single commands, and patterns other than a prefix"
-                                + " with a star, need cluster version 5; see `bell upgrade`");
-            }
             return settings.withUser(user);
         }
 

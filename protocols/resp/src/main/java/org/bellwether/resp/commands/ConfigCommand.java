@@ -24,7 +24,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.connections.KeepAlive;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.Arguments;
@@ -161,8 +160,7 @@ final class ConfigCommand {
     private void set(RespRequest request) {
         var node = request.session().server().node();
         var edit = editIn(request.session(), request.arguments());
-        if (edit.values().isEmpty() || !Capability.CLUSTER_SETTINGS.isIn(node.store())) {
-            setLocally(node, edit);
+        if (edit.values().isEmpty()) {
             request.answer(ReplyWriter::ok);
             return;
         }
@@ -181,8 +179,7 @@ final class ConfigCommand {
         var node = session.server().node();
         var edit = editIn(session, arguments);
         setLocally(node, edit);
-        if (Capability.CLUSTER_SETTINGS.isIn(node.store()))
-            store(session, edit, _ -> node.dropLocal(edit, () -> {
+        store(session, edit, _ -> node.dropLocal(edit, () -> {
             }));
         out.ok();
     }
@@ -195,10 +192,7 @@ final class ConfigCommand {
         edit.values().forEach((setting, value) -> {
             if (setting.needsCommit() && !value.equals(node.settings().get(setting))) {
                 throw new CommandError(failed(setting.word(),
-                        Capability.CLUSTER_SETTINGS.isIn(node.store())
-                                ? "it cannot be changed inside a transaction"
-                                : "this needs cluster version " + setting.firstVersion()
-                                        + "; see `bell upgrade`"));
+                        "it cannot be changed inside a transaction"));
             }
         });
         node.setLocally(edit);

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Command;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
@@ -13,9 +12,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
-import org.bellwether.frontend.Capability;
 import org.bellwether.redis.command.CommandPlan;
-import org.bellwether.redis.command.HandledCommand;
 import org.bellwether.redis.key.DatabaseNumbers;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
@@ -75,7 +72,7 @@ final class Transaction implements ReplyFormat {
             NodeScripts scripts) {
         this.session = session;
         this.watches = watches;
-        this.script = needsScript(queued, session.server().store()) || mayPop(queued, session)
+        this.script = needsScript(queued) || mayPop(queued, session)
                 ? new ClientScript(session, scripts, watches)
                 : null;
         this.database = session.database();
@@ -117,14 +114,11 @@ final class Transaction implements ReplyFormat {
         }, 0, TimeUnit.NANOSECONDS);
     }
 
-    private static boolean needsScript(List<ParsedRequest> all, KeyValueStore store) {
+    private static boolean needsScript(List<ParsedRequest> all) {
         var queued = all.stream().filter(each -> !(each.action() instanceof Action.Writes))
                 .toList();
-        if (queued.stream()
-                .anyMatch(each -> each.action() instanceof Action.RunsScript || each.scans()))
-            return true;
-        return Capability.LOGGED_MESSAGES.isIn(store) && publishesInLog(queued)
-                || queued.stream().anyMatch(each -> isNewerRead(each, store));
+        return publishesInLog(queued) || queued.stream()
+                .anyMatch(each -> each.action() instanceof Action.RunsScript || each.scans());
     }
 
     /// Whether the commands only remove elements, and their replies can have some of a queue with
@@ -150,13 +144,6 @@ final class Transaction implements ReplyFormat {
     private static boolean publishesInLog(List<ParsedRequest> queued) {
         return queued.stream().anyMatch(ParsedRequest::publishes)
                 && queued.stream().noneMatch(each -> each.name().endsWith("subscribe"));
-    }
-
-    /// The log gets only the writes of a script. So a read works there even if some nodes do not
-    /// know its options.
-    private static boolean isNewerRead(ParsedRequest queued, KeyValueStore store) {
-        return queued.action() instanceof Action.Reads(HandledCommand read)
-                && !Capability.hasCommand(store, read, queued.arguments().allBytes());
     }
 
     static void execute(RespRequest request, NodeScripts scripts) {

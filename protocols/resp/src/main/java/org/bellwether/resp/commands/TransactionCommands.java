@@ -15,7 +15,6 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Watch;
-import org.bellwether.frontend.Capability;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.command.KeyFlag;
@@ -127,7 +126,7 @@ final class TransactionCommands {
                 var value = ReplyFormats.value(result);
                 watches[index] = new Watch(keys.get(index),
                         value == null ? Revision.NONE : value.modified(),
-                        request.session().server().has(Capability.STRICT_WATCHES) ? at : null);
+                        at);
                 seen = at;
             } else if (failure == null) {
                 failure = outcome;

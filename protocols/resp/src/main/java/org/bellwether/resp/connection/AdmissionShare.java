@@ -3,7 +3,6 @@ package org.bellwether.resp.connection;
 import java.time.Duration;
 import java.util.Arrays;
 import org.bellwether.api.Outcome;
-import org.bellwether.frontend.Capability;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.session.Action;
@@ -90,9 +89,7 @@ final class AdmissionShare {
         return request.action() instanceof Action.RunsScript;
     }
 
-    /// An older leader reports no times, and stops a script after about 40 ms.
     private long nanosOfScript(ParsedRequest request) {
-        if (!request.session().server().has(Capability.SCRIPTS_AS_WRITES)) return 0;
         long nanos = estimates.nanosOf(hashOf(request.arguments()));
         return nanos == CostEstimates.UNKNOWN ? newScriptNanos : nanos;
     }

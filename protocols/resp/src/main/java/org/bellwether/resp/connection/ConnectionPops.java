@@ -20,7 +20,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.connections.ClientSocket;
 import org.bellwether.jobs.CeleryMessages;
 import org.bellwether.jobs.LibraryQueue;
@@ -294,7 +293,7 @@ final class ConnectionPops {
             if (tag != CeleryMessages.NO_TAG)
                 delivery.onCeleryMessage(
                         CeleryMessages.isTask(reply) ? tag : CeleryMessages.NO_TAG);
-            else if (pop.mayTakeTokens && server.has(Capability.PUSH_BACK))
+            else if (pop.mayTakeTokens)
                 hold(request, delivery, reply);
         }
         return false;

@@ -11,7 +11,6 @@ import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Result;
 import org.bellwether.api.Sequence;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.connections.GracefulClose;
@@ -154,7 +153,7 @@ final class ConnectionStore implements RequestOrder.Host {
         var session = parts.session();
         return !session.tracking().sparesOwnWrites() && session.reads().touchKeys()
                 && !server.keyspaceEvents().reportsMisses() && !isLeaderless() && !isPaused()
-                && server.has(Capability.SEQUENCES);
+;
     }
 
     @Override

@@ -242,7 +242,7 @@ final class FlowControl {
     /// first.
     private boolean reserveForLargeInput() {
         var multi = parts.session().multi();
-        if (multi.mayGrowLarge() && (reader.isReceivingLargeRequest() || multi.isLarge()))
+        if (multi.isOpen() && (reader.isReceivingLargeRequest() || multi.isLarge()))
             return pending.isEmpty() && parts.memory().reserveTransaction();
         return !reader.isReceivingLargeRequest()
                 || parts.memory().reserveArriving(reader.bytesToReserve(), pending.isEmpty());

@@ -11,7 +11,6 @@ import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
-import org.bellwether.frontend.Capability;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.stream.StreamWaits;
 import org.bellwether.redis.toolkit.Arguments;
@@ -36,8 +35,7 @@ final class GroupReads {
         var store = server.store();
         var claims = StreamWaits.emptyClaims(request.arguments(), call.awaitedKeys()).stream()
                 .map(claim -> RedisCommands.call(claim, false)).toList();
-        if (!Capability.ALL_COMMANDS.isIn(store)
-                || claims.equals(lastClaims) && request.startedNanos() - claimedNanos < SEEN_NANOS)
+        if ( claims.equals(lastClaims) && request.startedNanos() - claimedNanos < SEEN_NANOS)
             return;
         lastClaims = claims;
         claimedNanos = request.startedNanos();

@@ -6,7 +6,6 @@ import java.util.Set;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.CommandKind;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandTable;
@@ -50,7 +49,7 @@ final class OversizedRequests {
     /// Returns the limit that the request exceeds.
     static Refusal.OverLimit excess(ServedCommand command, ParseResult.TooLarge request,
             RespPortState server) {
-        if (Capability.LARGE_REQUESTS.isIn(server.store()) && mayBeLarge(command)) {
+        if ( mayBeLarge(command)) {
             var excess = excessOfLarge(command, request, server.store().writeLimits());
             // The limits may have risen while the request arrived.
             if (excess.actual() > excess.limit()) return excess;

@@ -3,7 +3,6 @@ package org.bellwether.resp.connection;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import org.bellwether.api.Limits;
-import org.bellwether.frontend.Capability;
 import org.bellwether.resp.protocol.LargeRequests;
 import org.bellwether.resp.protocol.RequestLimits;
 import org.bellwether.resp.session.RespPortState;
@@ -40,12 +39,10 @@ final class PortParsing {
         return authenticated ? limits : RequestLimits.beforeAuth();
     }
 
-    /// Returns null under version 4 of the cluster's rules.
-    @Nullable
     @SuppressWarnings("ReferenceEquality") // Called for each read from a socket.
     LargeRequests largeRequests() {
         var current = server.store().writeLimits();
-        if (current != writeLimits && Capability.LARGE_REQUESTS.isIn(server.store()))
+        if (current != writeLimits || largeRequests == null)
             largeRequests = OversizedRequests.largeRequests(server.commands(), current);
         writeLimits = current;
         return largeRequests;

@@ -10,7 +10,6 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
 import org.bellwether.api.Watch;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.resp.pubsub.Tracking;
 import org.bellwether.resp.session.ParsedRequest;
@@ -62,9 +61,8 @@ final class RequestTracking {
 
     /// Returns the command to send for a client with `NOLOOP`.
     Command withProbe(Command command) {
-        // With the probe, the command may exceed the size of one log entry.
-        if (!Capability.LARGE_REQUESTS.isIn(session.server().store())
-                || session.limits().hasLongValue(command))
+        // A large value travels in an upload, which cannot have a probe.
+        if ( session.limits().hasLongValue(command))
             return command;
         if (!holdsInvalidations) tracking.onWriteStarting();
         holdsInvalidations = true;

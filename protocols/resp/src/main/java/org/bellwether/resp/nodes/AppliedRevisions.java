@@ -8,7 +8,6 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Revision;
-import org.bellwether.frontend.Capability;
 import org.bellwether.resp.nodes.NodeNotices.Topic;
 
 /// Learns without delay which nodes have applied and synced a write. Heartbeats tell the same,
@@ -35,7 +34,7 @@ public final class AppliedRevisions {
 
     /// Asks this node and all replicas to report when they have applied and synced a revision.
     public void request(Revision revision) {
-        if (revision.compareTo(requested) <= 0 || !Capability.APPLIED_REPORTS.isIn(store)) return;
+        if (revision.compareTo(requested) <= 0) return;
         requested = revision;
         var node = store.node();
         var leader = node.leader();

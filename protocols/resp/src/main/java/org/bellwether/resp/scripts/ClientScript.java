@@ -15,7 +15,6 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.fields.PopId;
-import org.bellwether.frontend.Capability;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyWriter;
@@ -31,8 +30,6 @@ import org.bellwether.resp.session.WatchedKey;
 public final class ClientScript implements PoppingScript {
     private static final String UNREADABLE = "UNKNOWN this node cannot read the leader's reply;"
             + " the script may have run";
-    private static final String NO_SCRIPT = " (a transaction runs as a script if it has an option"
-            + " such as WITHSCORE; send that command by itself)";
 
     private final Session session;
     private final KeyValueStore store;
@@ -48,17 +45,15 @@ public final class ClientScript implements PoppingScript {
     private boolean readsScores;
     /// The name and the first argument of each command that runs a script.
     private final List<Arguments> scriptCalls = new ArrayList<>(1);
-    private final boolean runsAsWrite;
 
     public ClientScript(Session session, NodeScripts scripts, List<WatchedKey> watches) {
         this.session = session;
         this.watches = watches;
         this.store = session.server().store();
         this.scripts = scripts;
-        this.runsAsWrite = Capability.SCRIPTS_AS_WRITES.isIn(store);
     }
 
-    /// Adds a request if it needs the store. `PUBLISH` does if the log can carry its message.
+    /// Adds a request if it needs the store. `PUBLISH` does, because the log carries its message.
     ///
     /// @return whether the script runs the request
     public boolean add(ParsedRequest request) {
@@ -71,7 +66,7 @@ public final class ClientScript implements PoppingScript {
             scriptCalls.add(arguments.head(2));
         } else if (action instanceof Action.Reads || action instanceof Action.Writes
                 || request.scans()
-                || Capability.LOGGED_MESSAGES.isIn(store) && request.publishes()) {
+                || request.publishes()) {
             calls.add(new ScriptInput.Call(session.database(), arguments, Bytes.EMPTY, null));
         } else {
             if (request.name().equals(ScriptCommands.LOAD)) rememberText(arguments.bytes(2));
@@ -106,7 +101,7 @@ public final class ClientScript implements PoppingScript {
     Bytes encode(List<PopId> ids) {
         var options = new ScriptInput.Options(session.connection().isResp3(),
                 session.allowsFlush(), session.isOnClusterPort(),
-                session.tracking().isTrackingReads(), runsAsWrite);
+                session.tracking().isTrackingReads());
         var user = session.server().security().nameOf(session.auth().login());
         var code = new ScriptInput(options, user, watches, calls,
                 ids.isEmpty() ? null : PopId.encodeAll(ids)).encode();
@@ -166,7 +161,7 @@ public final class ClientScript implements PoppingScript {
             case ScriptOutput.WatchFailed() -> out.nullArray();
             case ScriptOutput.Stopped(var error) -> {
                 report(error.replaceAll("[^ -~]", "?"));
-                out.error(!scriptCalls.isEmpty() || runsAsWrite ? error : error + NO_SCRIPT);
+                out.error(error);
             }
         }
         return false;

@@ -10,8 +10,6 @@ import org.bellwether.api.Command;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.ScriptEdit;
-import org.bellwether.api.ScriptRecord;
-import org.bellwether.frontend.Capability;
 import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +20,6 @@ final class EditedScripts {
     private static final int SPARE_SHARE = 4;
 
     private final LoadedScripts loaded;
-    private final boolean isForTables;
     private final int bytesMax;
     private final Map<Bytes, Script> added = new LinkedHashMap<>();
     private long scriptBytes;
@@ -31,7 +28,6 @@ final class EditedScripts {
 
     EditedScripts(LoadedScripts loaded, KeyValueStore store) {
         this.loaded = loaded;
-        this.isForTables = Capability.STORED_SCRIPTS.isIn(store);
         this.bytesMax = store.writeLimits().scriptsBytesMax();
         this.scriptBytes = loaded.scriptBytes();
         this.flushes = loaded.flushes();
@@ -56,14 +52,14 @@ final class EditedScripts {
     /// Adds a script that no client has asked to load, if most of the space stays free for those that
     /// clients do load.
     void addIfSpare(Script script) {
-        if (isForTables && !isFlushed()) add(script, bytesMax / SPARE_SHARE);
+        if ( !isFlushed()) add(script, bytesMax / SPARE_SHARE);
     }
 
     private void add(Script script, int weightMax) {
         var sha = script.sha();
         if (added.containsKey(sha) || !isFlushed() && loaded.script(sha) != null) return;
         long more = ScriptsCodec.bytesOf(script);
-        if (weightWith(libraries) + more + objectBytes() > weightMax) return;
+        if (weightWith(libraries) + more + OBJECT_BYTES > weightMax) return;
         added.put(sha, script);
         scriptBytes += more;
     }
@@ -91,11 +87,7 @@ final class EditedScripts {
 
     private long weightWith(Libraries all) {
         long objects = (long) keptScripts().size() + added.size() + all.functionCount();
-        return ScriptsCodec.HEAD_BYTES + scriptBytes + all.bytes() + objects * objectBytes();
-    }
-
-    private int objectBytes() {
-        return isForTables ? OBJECT_BYTES : 0;
+        return ScriptsCodec.HEAD_BYTES + scriptBytes + all.bytes() + objects * OBJECT_BYTES;
     }
 
     private boolean isFlushed() {
@@ -116,10 +108,6 @@ final class EditedScripts {
                 && libraries.all().size() == before.all().size() + more.size();
         if (onlyAdds && more.isEmpty() && added.isEmpty()) return null;
         var origin = loaded.origin();
-        if (!isForTables) {
-            return new Command.SetScripts(
-                    new ScriptRecord(origin.version() + 1, ScriptsCodec.encodeLists(whole())));
-        }
         long version = origin.versionInTables() + 1;
         if (onlyAdds && origin.isInTables()) {
             return new ScriptEdit(version, ScriptEdit.Kind.APPEND, ScriptsCodec

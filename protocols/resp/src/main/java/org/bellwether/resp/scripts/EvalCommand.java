@@ -7,7 +7,6 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.frontend.Capability;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormat;
@@ -36,7 +35,7 @@ record EvalCommand(NodeScripts scripts, Source source,
         var store = session.server().store();
         // Only a write can carry so much.
         if (arguments.totalBytes() > store.limits().valueBytesMax()
-                && Capability.LARGE_REQUESTS.isIn(store))
+)
             return false;
         if (isReadOnly) return true;
         var flags = flags(store, arguments);
@@ -119,7 +118,7 @@ record EvalCommand(NodeScripts scripts, Source source,
     /// again with the limits of a write, and it stays unable to write there.
     private boolean mustRepeatAsWrite(RespRequest request, Outcome read) {
         if (ClientScript.wasStopped(read)
-                && Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store()))
+)
             return true;
         return read instanceof Outcome.Applied && !request.parsed().onlyReads();
     }

@@ -6,7 +6,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyValueStore;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.connections.RateLimitedLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,7 +88,7 @@ public final class NodeScripts {
     void onCarried(KeyValueStore store, Script script) {
         carriedBytes += script.text().length();
         if (carriedBytes < CARRIED_BYTES_MAX || isReplicating
-                || !Capability.STORED_SCRIPTS.isIn(store))
+)
             return;
         isReplicating = true;
         changes.make(store, edited -> {

@@ -10,7 +10,6 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
-import org.bellwether.frontend.Capability;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.resp.session.RespRequest;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +20,6 @@ final class ScriptChanges {
     private static final int WAITING_MAX = Limits.RESP_CONNECTIONS_MAX;
     /// On a busy cluster, a single attempt can outlast the timeout.
     private static final int LATE_ATTEMPTS_MAX = 100;
-    private static final Outcome OVERTAKEN = new Outcome.Unknown(
-            "the cluster version has changed meanwhile");
 
     private final NodeScripts scripts;
     private List<Change> waiting = new ArrayList<>();
@@ -106,17 +103,12 @@ final class ScriptChanges {
             }
             store.write(command, timeLeft(), RespRequest.patient(outcome -> {
                 if (outcome instanceof Outcome.Applied)
-                    catchUp(_ -> finish(isOvertaken(command) ? OVERTAKEN : outcome));
+                    catchUp(_ -> finish(outcome));
                 else if (outcome instanceof Outcome.Refused(Refusal.Conflict _))
                     catchUp(again -> onConflict(before, outcome, again));
                 else
                     finish(outcome);
             }));
-        }
-
-        /// Whether another node may have moved the scripts to the tables without this change.
-        private boolean isOvertaken(Command applied) {
-            return applied instanceof Command.SetScripts && Capability.STORED_SCRIPTS.isIn(store);
         }
 
         private @Nullable Command edit(EditedScripts next) {
@@ -135,7 +127,7 @@ final class ScriptChanges {
             if (!(caughtUp instanceof Outcome.Applied)) {
                 finish(caughtUp);
             } else if (scripts.loaded(store).origin().equals(before)) {
-                // The cluster's rules do not allow scripts yet.
+                // No other change has caused the conflict, so another attempt would fail too.
                 finish(conflict);
             } else if (System.nanoTime() - deadlineNanos < 0
                     || ++lateAttempts <= LATE_ATTEMPTS_MAX) {

@@ -13,7 +13,6 @@ import org.bellwether.api.Command;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
-import org.bellwether.frontend.Capability;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.KeyFlag;
 import org.bellwether.redis.toolkit.Arguments;
@@ -109,10 +108,7 @@ public final class ScriptCommands {
                 .since(since, "Stops the script that the leader is running, and drops its writes.");
     }
 
-    /// An older leader does nothing else while it runs a script.
     private static void kill(RespRequest request) {
-        if (!Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store()))
-            throw new CommandError(NOT_BUSY);
         request.write(new Command.StopProgram(), (result, out) -> {
             if (result instanceof Result.Absent)
                 out.error(NOT_BUSY);

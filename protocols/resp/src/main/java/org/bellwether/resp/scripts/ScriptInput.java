@@ -14,26 +14,26 @@ import org.jspecify.annotations.Nullable;
 /// `docs/formats.md` has the encoding.
 ///
 /// @param user  see [ClusterSecurity#nameOf]
-/// @param popId see [org.bellwether.api.Draft#keepRemoved]; needs version 7 of the rules
+/// @param popId see [org.bellwether.api.Draft#keepRemoved]
 record ScriptInput(Options options, String user, List<WatchedKey> watches, List<Call> calls,
         @Nullable Bytes popId) {
     private static final int FORMAT = 1;
+    /// A leader with 0.6.0 tells the time of the run only with this bit.
+    private static final int TIMED = 16;
 
     /// The settings of the client and its port.
     ///
     /// @param tracksReads whether the output must name the keys that scripts have read
-    /// @param isTimed     whether it must tell the time of the run; needs version 5 of the rules
     record Options(boolean isResp3, boolean allowsFlush, boolean isOnClusterPort,
-            boolean tracksReads, boolean isTimed) {
+            boolean tracksReads) {
         private int bits() {
             return (isResp3 ? 1 : 0) | (allowsFlush ? 2 : 0) | (isOnClusterPort ? 4 : 0)
-                    | (tracksReads ? 8 : 0) | (isTimed ? 16 : 0);
+                    | (tracksReads ? 8 : 0) | TIMED;
         }
 
         private static Options of(int bits) {
             if (bits >= 32) throw new IllegalArgumentException("unknown options " + bits);
-            return new Options((bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0,
-                    (bits & 16) != 0);
+            return new Options((bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0);
         }
     }
 

@@ -341,6 +341,7 @@ final class ScriptRun implements ScriptContext {
 
     @Override
     public long clusterMillis() {
+        if (clusterMillis == 0) clusterMillis = draft.entryMillis();
         if (clusterMillis == 0) clusterMillis = withLoop(host.store()::clusterMillis);
         return clusterMillis;
     }
@@ -382,13 +383,9 @@ final class ScriptRun implements ScriptContext {
         if (scan.prefix().length() > host.store().limits().keyBytesMax())
             return new Result.TypedPage(List.of(), List.of());
         var page = draft.scan(new Read.ScanDatabase(database, scan));
-        // Under version 5, the leader runs a read again that has ended in this way.
-        if (page == null && options.isTimed())
+        // The leader runs a read again that has ended in this way.
+        if (page == null)
             throw new ScriptStoppedException("ERR a read cannot list keys on this node");
-        if (page == null) {
-            throw CommandError.unsupported(NOT_ALLOWED
-                    + ": scripts cannot list keys before cluster version 5; see `bell upgrade`");
-        }
         return page;
     }
 

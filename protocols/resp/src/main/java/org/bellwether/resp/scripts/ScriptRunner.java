@@ -32,12 +32,10 @@ public final class ScriptRunner implements ProgramRunner {
     @Override
     public Bytes run(Bytes code, Draft draft) {
         var input = ScriptInput.decode(code);
-        long startNanos = input.options().isTimed() ? host.nowNanos() : 0;
+        long startNanos = host.nowNanos();
         var before = draft.revision();
-        UnaryOperator<ScriptOutput> withTime = output -> input.options().isTimed()
-                ? new ScriptOutput.Timed(Duration.ofNanos(host.nowNanos() - startNanos), before,
-                        draft.revision(), output)
-                : output;
+        UnaryOperator<ScriptOutput> withTime = output -> new ScriptOutput.Timed(Duration.ofNanos(host.nowNanos() - startNanos), before,
+                        draft.revision(), output);
         var run = new ScriptRun(host, input, code.length(), draft);
         try {
             var result = runAll(input, run);

@@ -9,7 +9,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Watch;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.CommandKind;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
@@ -25,7 +24,7 @@ public final class QueuedTransaction {
 
     private final RespPortState server;
     private final Runnable onEnded;
-    /// The usual limits, which watched keys have under all rules.
+    /// The usual limits, which watched keys have.
     private final Limits limits;
     private final Map<DatabaseKey, WatchedKey> watched = new LinkedHashMap<>();
     private List<ParsedRequest> queued = new ArrayList<>();
@@ -101,10 +100,7 @@ public final class QueuedTransaction {
             requireQueueable(request);
             arguments += request.arguments().count() - 1;
             argumentBytes += request.arguments().totalBytes() - request.arguments().raw(0).length;
-            if (Capability.LARGE_REQUESTS.isIn(server.store()))
-                requireRoomInLarge(request);
-            else
-                requireRoom(request);
+            requireRoom(request);
         } catch (CommandError refused) {
             // A transaction counts as one refused write.
             var rejection = request.rejection();
@@ -118,15 +114,6 @@ public final class QueuedTransaction {
     }
 
     private void requireRoom(ParsedRequest request) {
-        if (request.argumentBytes() > limits.respArgumentBytesMax()) requireShort(request);
-        if (queued.size() >= limits.batchCommandsMax()
-                || bytes + request.argumentBytes() > limits.respRequestBytesMax()) {
-            refuse("a transaction is over the limit of " + limits.batchCommandsMax()
-                    + " commands, or of " + limits.respRequestBytesMax() + " bytes");
-        }
-    }
-
-    private void requireRoomInLarge(ParsedRequest request) {
         var raised = server.store().writeLimits();
         long memoryBytes = server.memory().bytesMax();
         requireAtMost(queued.size() + 1, raised.batchCommandsMax(), "commands");
@@ -145,11 +132,6 @@ public final class QueuedTransaction {
     private void refuse(String excess) {
         if (!failed) server.clientPort().refusedWrites().add(excess);
         throw new CommandError("ERR " + excess);
-    }
-
-    /// Whether a transaction is open that may exceed the usual limits.
-    public boolean mayGrowLarge() {
-        return open && Capability.LARGE_REQUESTS.isIn(server.store());
     }
 
     /// Whether `EXEC` passes one write to the store at once, and changes nothing in the session.
@@ -181,20 +163,11 @@ public final class QueuedTransaction {
         var kind = command.permissions().kind();
         if (kind == CommandKind.FLUSHALL) request.session().requireFlushallAllowed();
         if (kind == CommandKind.FLUSHDB) request.session().requireFlushdbAllowed();
-        if (request.scans() && Capability.SCANS_IN_TRANSACTIONS.isIn(server.store())) return;
+        if (request.scans()) return;
         if (command.is(ServedCommand.Trait.NOT_IN_TRANSACTION)
                 || request.action() instanceof Action.Exclusive(var _, var queued)
                         && queued == null)
             throw new CommandError("ERR Command not allowed inside a transaction");
-    }
-
-    /// The parser lets the large value of a `SET` pass, which a transaction cannot contain under
-    /// version 4 of the rules.
-    private void requireShort(ParsedRequest request) {
-        for (var argument : request.arguments().allBytes()) {
-            if (argument.length() > limits.respArgumentBytesMax())
-                refuse(String.valueOf(limits.checkValue(argument.length())));
-        }
     }
 
     /// Ends the transaction and stops watching.

@@ -15,12 +15,10 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Messages;
-import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.archive.exporting.Exports;
-import org.bellwether.frontend.Capability;
 import org.bellwether.jobs.PopTracker;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryBudget;
@@ -63,8 +61,6 @@ public final class RespNode {
     /// Null before the start and after the end.
     private @Nullable ScheduledFuture<?> timer;
     private long subscriptionsDueNanos;
-    /// Whether the local values wait for the end of an upgrade.
-    private boolean awaitsUpgrade;
     private @Nullable Exports exports;
     private @Nullable DumpSaves saves;
     private @Nullable DumpWriter dumpWriter;
@@ -138,7 +134,6 @@ public final class RespNode {
         statistics.onSecond();
         statistics.waiting().add(countWaiting());
         monitors.onSecond();
-        if (awaitsUpgrade && Capability.CLUSTER_SETTINGS.isIn(store)) storeLocalValues();
         // Lets the node count its keys before the first `INFO` asks.
         if (!ports.isEmpty()) usage();
     }
@@ -219,19 +214,8 @@ public final class RespNode {
         configure();
     }
 
-    private void storeLocalValues() {
-        awaitsUpgrade = false;
-        var edit = new SettingsEdit(localValues);
-        store.write(edit, RespRequest.TIMEOUT, outcome -> {
-            awaitsUpgrade = !(outcome instanceof Outcome.Applied);
-            if (!awaitsUpgrade) dropLocal(edit, () -> {
-            });
-        });
-    }
-
-    /// Changes settings on this node alone. During an upgrade, they become the cluster's at its end.
+    /// Changes settings on this node alone, until [#dropLocal].
     public void setLocally(SettingsEdit edit) {
-        awaitsUpgrade |= !Capability.CLUSTER_SETTINGS.isIn(store) && !edit.values().isEmpty();
         localValues.putAll(edit.values());
         configure();
     }

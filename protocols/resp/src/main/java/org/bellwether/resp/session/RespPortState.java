@@ -2,7 +2,6 @@ package org.bellwether.resp.session;
 
 import io.netty.channel.EventLoop;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +11,6 @@ import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.security.ClusterSecurity;
@@ -49,7 +47,7 @@ public final class RespPortState {
 
     private PortLogins logins;
     private @Nullable NodeId lastLeader;
-    private final Set<Capability> capabilities = EnumSet.noneOf(Capability.class);
+    private int clusterVersion;
     private long lastLeaderNanos;
     /// Set by the thread that binds the port.
     private volatile int port;
@@ -117,10 +115,11 @@ public final class RespPortState {
         return store;
     }
 
-    /// Asks the cluster only until it has the capability, because that takes a view of all members.
-    public boolean has(Capability capability) {
-        return capabilities.contains(capability)
-                || (capability.isIn(store) && capabilities.add(capability));
+    /// Whether the cluster has this version. It asks only until then, because that takes a view of
+    /// all members.
+    public boolean hasVersion(int version) {
+        if (clusterVersion < version) clusterVersion = store.cluster().rules().version();
+        return clusterVersion >= version;
     }
 
     public RespNode node() {

@@ -1,11 +1,11 @@
 package org.bellwether.resp.session;
 
+import org.bellwether.request.RulesVersion;
 import org.bellwether.api.Read;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Settings;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.toolkit.Arguments;
@@ -129,13 +129,8 @@ public final class Session implements CommandContext {
     }
 
     @Override
-    public boolean canInspect() {
-        return server.has(Capability.INSPECTION);
-    }
-
-    @Override
     public Read.Plain measure(Bytes key) {
-        return server.has(Capability.MEASUREMENT) ? new Read.Measure(key) : describe(key);
+        return server.hasVersion(RulesVersion.V10) ? new Read.Measure(key) : describe(key);
     }
 
     @Override

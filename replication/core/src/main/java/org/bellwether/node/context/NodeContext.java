@@ -96,6 +96,10 @@ public interface NodeContext {
     /// Queues a message for a peer. The message may be lost.
     void send(NodeId to, PeerMessage message);
 
+    /// Returns whether a peer is known to read this release's messages. That is in doubt only while
+    /// this node's cluster version is below the floor; [#send] drops most messages meanwhile.
+    boolean isUnderstoodBy(NodeId peer);
+
     /// Stops the node because of a failure, and answers all waiting callers.
     void fail(Throwable why);
 

@@ -20,7 +20,6 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.scans.FlushedKeys;
 import org.bellwether.node.scans.RowCensus;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +111,7 @@ public final class Eviction {
 
     /// Called on every node.
     public void onTick(Raft raft) {
-        if (!context.tablesAreTrusted() || state.machine().version() < RulesVersion.V5) return;
+        if (!context.tablesAreTrusted() || state.machine().isBelowFloor()) return;
         if (!raft.leads()) {
             reset();
             follow(state.machine().catalog().settings());

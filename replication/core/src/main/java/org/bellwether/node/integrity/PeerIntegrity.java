@@ -15,7 +15,6 @@ import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
 /// Knows the [NodeIntegrity] of this node, tells it to all members, and keeps what they have told.
-/// Before cluster version 9, a node knows only its own.
 public final class PeerIntegrity {
     /// A message can be lost, so each is repeated.
     private static final int REPEAT_HEARTBEATS = 50;
@@ -29,8 +28,6 @@ public final class PeerIntegrity {
     /// The last state sent to each peer.
     private final Map<NodeId, NodeIntegrity> told = new TreeMap<>();
     private Supplier<ScrubStatus> scrub = () -> ScrubStatus.NONE;
-    /// Whether a message has proven the cluster's version, which a placeholder does not know.
-    private boolean hasReceived;
     private int heartbeatsUntilRepeat;
 
     public PeerIntegrity(NodeId self, Storage storage, Transport transport, NodeContext context,
@@ -63,7 +60,6 @@ public final class PeerIntegrity {
     }
 
     public void received(NodeId from, PeerMessage.Integrity message) {
-        hasReceived = true;
         peers.put(from, message.state());
     }
 
@@ -81,10 +77,10 @@ public final class PeerIntegrity {
             told.clear();
         }
         var message = new PeerMessage.Integrity(own());
-        if (!hasReceived && !message.isKnownIn(storage.metadata().version())) return;
         for (var member : membership.members()) {
             var peer = member.id();
-            if (peer.equals(self) || !transport.isLinked(peer)) continue;
+            if (peer.equals(self) || !transport.isLinked(peer) || !context.isUnderstoodBy(peer))
+ continue;
             if (!message.state().equals(told.put(peer, message.state())))
                 context.send(peer, message);
         }

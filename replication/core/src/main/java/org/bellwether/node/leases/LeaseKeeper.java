@@ -12,7 +12,6 @@ import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.LeaseTime;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +81,7 @@ public final class LeaseKeeper {
     /// Drops the timers. After an unplanned election their times are not handed over, because
     /// holders could not renew before it.
     public void steppedDown(Raft raft) {
-        if (timers != null && endingTerm != NO_TERM && machine.version() >= RulesVersion.V6
+        if (timers != null && endingTerm != NO_TERM
                 && context.tablesAreTrusted())
             handOver(raft, timers.timesLeft());
         timers = null;

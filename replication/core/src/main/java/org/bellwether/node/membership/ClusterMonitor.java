@@ -158,7 +158,7 @@ public final class ClusterMonitor {
     /// if they are right.
     @Nullable
     public Command correction(Raft raft) {
-        return links.correction(raft.membership(), storage.metadata().version() >= RulesVersion.V6);
+        return links.correction(raft.membership());
     }
 
     /// Returns null if no such member is known.
@@ -202,9 +202,6 @@ public final class ClusterMonitor {
             }
             case PeerMessage.Ping ping -> vitals.received(from, ping);
             case PeerMessage.Pong pong -> vitals.received(from, pong, loop.nanoTime());
-            // From the first release. The sender of a snapshot checks its rows by itself.
-            case PeerMessage.CorruptionReport _ -> {
-            }
         }
     }
 
@@ -251,8 +248,7 @@ public final class ClusterMonitor {
     public void onTick(Raft raft) {
         throttling.onTick(loop.nanoTime(), context.pauses().intervalNanos());
         health.tick(raft, loop.nanoTime());
-        if (storage.metadata().version() >= RulesVersion.V7)
-            vitals.onTick(raft, maintenance.bytesApplied(), loop.nanoTime());
+        vitals.onTick(raft, maintenance.bytesApplied(), loop.nanoTime());
     }
 
     /// Sends no ping, because it would carry a tick that has passed.
@@ -280,7 +276,9 @@ public final class ClusterMonitor {
         long appliedAndSynced = Math.min(storage.appliedIndex(), raft.syncedIndex());
         var status = views.collect(raft, appliedAndSynced, divergence.announcement(),
                 elapsedMillis, nowNanos);
-        if (!hasAppliedEntryOfTerm(raft)) return;
+        // A status says that the leader serves.
+        if (!hasAppliedEntryOfTerm(raft) || storage.metadata().version() < RulesVersion.FLOOR)
+            return;
         for (var member : raft.membership().members()) {
             if (!member.id().equals(self)) context.send(member.id(), status);
         }

@@ -33,10 +33,10 @@ public final class LeaderTerm {
         this.expired = expired;
     }
 
-    /// Whether writes may be appended. A new leader first sets its clock and, in a new cluster, the version of the
-    /// state machine; that takes a round trip.
+    /// Whether writes may be appended. A new leader first sets its clock and, below the floor, the
+    /// cluster version; that takes a round trip.
     public boolean acceptsWrites(Raft raft) {
-        return time.isSet(raft) && !upgrade.isFirstPending();
+        return time.isSet(raft) && !upgrade.isUrgent();
     }
 
     /// Whether writes must wait briefly, so that a learner can catch up. It changes only at a tick.
@@ -58,15 +58,10 @@ public final class LeaderTerm {
         return expired.find(layers, now, countMax);
     }
 
-    /// Returns the writes that the current version of the state machine supports; refuses the others.
-    public List<PendingWrite> admit(List<PendingWrite> writes) {
-        return upgrade.admit(writes);
-    }
-
     /// Takes changes of the membership, transfers of leadership, and requests for new rules.
     public void change(Raft raft, List<PendingWrite> writes) {
         var transfers = new ArrayList<PendingWrite>(0);
-        for (var write : upgrade.admit(writes)) {
+        for (var write : writes) {
             if (write.command.change instanceof Command.Transfer) {
                 transfers.add(write);
             } else if (write.command.change instanceof Command.Upgrade) {
@@ -91,11 +86,16 @@ public final class LeaderTerm {
 
     /// Whether [#upgradeMachine] should be called soon: writes wait for it.
     public boolean isUpgradeUrgent() {
-        return upgrade.isFirstPending();
+        return upgrade.isUrgent();
     }
 
     public void upgradeMachine(Raft raft) {
         upgrade.advance(raft);
+    }
+
+    /// See [MachineUpgrade#stopBesideOlderRelease].
+    public void stopBesideOlderRelease(Raft raft) {
+        upgrade.stopBesideOlderRelease(raft);
     }
 
     /// See [MachineUpgrade#isOutdated].

@@ -15,7 +15,7 @@ import org.bellwether.transport.PeerMessage;
 /// the smallest possible.
 ///
 /// Each node reports its heap to the leader, which replies with all that it knows. So the next leader
-/// knows them too, even those of members that are down. Used only under version 5 of the rules.
+/// knows them too, even those of members that are down.
 public final class MemberHeaps {
     /// Heartbeats between two reports of a node whose heap the leader knows.
     private static final int REPORT_HEARTBEATS = 10;
@@ -41,11 +41,6 @@ public final class MemberHeaps {
     /// Returns the same object until the limits change.
     public Limits writeLimits() {
         return writeLimits;
-    }
-
-    /// Whether this member has shown that it reads the messages of version 5.
-    public boolean isKnown(NodeId member) {
-        return heaps.containsKey(member);
     }
 
     public void received(Raft raft, NodeId from, PeerMessage.Heaps message) {
@@ -75,13 +70,6 @@ public final class MemberHeaps {
 
     private void report(NodeId leader) {
         context.send(leader, new PeerMessage.Heaps(Collections.singletonMap(self, ownBytes)));
-    }
-
-    /// Asks a member for its heap if that is unknown. A new one would report it only after it has
-    /// caught up with version 5.
-    public void ask(Raft raft, NodeId member) {
-        if (raft.leads() && !isKnown(member) && raft.membership().find(member) != null)
-            context.send(member, new PeerMessage.Heaps(new TreeMap<>(heaps)));
     }
 
     /// Follows the membership.

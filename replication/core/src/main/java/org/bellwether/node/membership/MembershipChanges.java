@@ -29,7 +29,6 @@ import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +38,6 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipChanges {
     private static final Outcome NO_ROOM = new Outcome.Refused(new Refusal.StorageFull(
             "the leader's disk has no space left for the log, not even for a membership change"));
-    private static final Outcome NO_ROOM_FOR_SCRIPTS = new Outcome.Refused(new Refusal.StorageFull(
-            "the leader's disk has no space for more scripts; deletes and reads still work"));
 
     private final ClusterConfig config;
     private final Supplier<NodeId> ids;
@@ -123,8 +120,6 @@ public final class MembershipChanges {
                 case Decision.Refuse(var why) ->
                     answerFirst(new Outcome.Refused(new Refusal.Conflict(why)));
                 case Decision.Answer(var result) -> answerFirst(applied(result));
-                case Decision.Append(var next) when addsScriptsToFullDisk(raft, next) ->
-                    answerFirst(NO_ROOM_FOR_SCRIPTS);
                 case Decision.Append(var next) when hasRoomFor(next) ->
                     append(raft, next, pending.removeFirst());
                 case Decision.AppendFirst(var next) when hasRoomFor(next) ->
@@ -145,12 +140,6 @@ public final class MembershipChanges {
 
     private void answerFirst(Outcome outcome) {
         pending.removeFirst().answer(outcome);
-    }
-
-    /// Each load writes all scripts again, which would use up the space that is reserved for deletes.
-    private boolean addsScriptsToFullDisk(Raft raft, Membership next) {
-        return !context.logHasRoom() && next.scripts().content().length() > raft.membership()
-                .scripts().content().length();
     }
 
     private boolean hasRoomFor(Membership next) {
@@ -205,13 +194,6 @@ public final class MembershipChanges {
                         ? new Decision.Append(membership.withSecurity(next))
                         : new Decision.Refuse("the security settings were changed in the meantime");
             }
-            case Command.SetScripts(var next) -> {
-                var before = membership.scripts();
-                if (next.equals(before)) yield new Decision.Answer(Result.Done.DONE);
-                yield next.version() == before.version() + 1
-                        ? new Decision.Append(membership.withScripts(next))
-                        : new Decision.Refuse("the scripts were changed in the meantime");
-            }
             case Command.Transfer _, Command.Upgrade _, Command.StopProgram _ ->
                 throw new IllegalArgumentException("this does not change the membership");
         };
@@ -224,9 +206,7 @@ public final class MembershipChanges {
                     ? new Decision.Refuse(lostItsLog(membership, before))
                     : new Decision.Answer(joinResult(raft, membership, before));
         }
-        var predecessors = storage.metadata().version() >= RulesVersion.V6
-                ? Succession.predecessorsAt(membership, join.peer())
-                : List.<Member>of();
+        var predecessors = Succession.predecessorsAt(membership, join.peer());
         boolean grows = predecessors.stream().allMatch(Member::voter);
         if (grows && membership.members().size() >= limits.membersMax()) {
             return new Decision.Refuse("the cluster already has " + membership.members().size()

@@ -121,13 +121,13 @@ final class MembershipLinks {
 
     /// See [ClusterMonitor#correction].
     @Nullable
-    Command correction(Membership inEffect, boolean hasPlacements) {
+    Command correction(Membership inEffect) {
         var here = joinRecord.self();
         var listed = inEffect.find(self);
         if (listed == null) return null;
         if (!listed.isAt(here.peer(), here.http(), here.resp()))
             return new Command.Move(self, here.peer(), here.http(), here.resp());
-        return hasPlacements && !listed.placement().equals(here.placement())
+        return !listed.placement().equals(here.placement())
                 ? new Command.Place(self, here.placement())
                 : null;
     }

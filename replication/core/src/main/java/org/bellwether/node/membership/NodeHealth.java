@@ -131,7 +131,7 @@ final class NodeHealth {
                 logWriter.isFull() || !storage.hasRoom() || room.blocksLog()
                         || storage.isCongested() && storage.isFull(),
                 pauses.isStarved(),
-                doClientsWait.getAsBoolean() && storage.metadata().version() >= RulesVersion.V8,
+                doClientsWait.getAsBoolean(),
                 hasHeadroom() && storage.metadata().version() >= RulesVersion.V10);
     }
 

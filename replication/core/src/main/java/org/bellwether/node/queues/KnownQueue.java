@@ -206,7 +206,7 @@ final class KnownQueue {
                 || stored.escapesRedelivery() != escapesRedelivery;
     }
 
-    QueueFigures figures(RedeliveryScope settings, boolean redeliversSortedSets, long nowMillis) {
+    QueueFigures figures(RedeliveryScope settings, long nowMillis) {
         double seconds = Math.max(1, (nowMillis - rateStart.atMillis) / 1000.0);
         long workerMillis = waiting > 0 ? nowMillis : Math.max(lastSeenMillis, addedMillis);
         return new QueueFigures(key.database(), key.key(), type.redisName(), length, waiting, pops,
@@ -214,17 +214,16 @@ final class KnownQueue {
                 pops == 0 ? null : Duration.ofMillis(nowMillis - lastPopMillis),
                 Duration.ofMillis(Math.max(0, nowMillis - workerMillis)), redelivered,
                 Arrays.stream(lengths).boxed().toList(),
-                protection(settings, redeliversSortedSets, nowMillis),
+                protection(settings, nowMillis),
                 isEstablished(), expectsWorkers(), isSchedule());
     }
 
-    private Protection protection(RedeliveryScope settings, boolean redeliversSortedSets,
+    private Protection protection(RedeliveryScope settings,
             long nowMillis) {
         if (isRecorded || isWakeUpKey) return Protection.LIBRARY;
         boolean isCovered = settings.covers(key.key(), isEvident);
         if (settings.excludes(key.key()) || (!isCovered && LibraryQueue.holdsNoJobs(key.key())))
             return Protection.EXCLUDED;
-        if (type == ValueType.ZSET && !redeliversSortedSets) return Protection.NONE;
         return isCovered && !escapesRedelivery && nowMillis >= overLimitUntilMillis
                 ? Protection.REDELIVERY
                 : Protection.NONE;

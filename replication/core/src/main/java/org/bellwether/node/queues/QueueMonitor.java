@@ -10,7 +10,6 @@ import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.memory.MemoryUse;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +33,7 @@ public final class QueueMonitor implements QueueReports {
     /// Returns the survey of this term; null unless this node leads and executes the writes.
     private @Nullable QueueSurvey survey() {
         var raft = parts.context().raft();
-        if (raft == null || !raft.leads() || parts.state().machine().version() < RulesVersion.V5) {
+        if (raft == null || !raft.leads() || parts.state().machine().isBelowFloor()) {
             lastSurvey = null;
         } else if (lastSurvey == null || lastSurvey.start.term() != raft.term()) {
             lastSurvey = new QueueSurvey(parts, raft, questions);
@@ -78,7 +77,7 @@ public final class QueueMonitor implements QueueReports {
     public boolean hasUnsaved() {
         var survey = survey();
         return survey != null && survey.table.hasUnsaved() && survey.isLoaded()
-                && parts.isUpgraded();
+;
     }
 
     /// Adds some changed notes to the end of an entry.

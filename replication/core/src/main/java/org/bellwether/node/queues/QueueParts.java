@@ -6,7 +6,6 @@ import org.bellwether.machine.rows.Location;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
-import org.bellwether.request.RulesVersion;
 
 /// The dependencies of a [QueueMonitor].
 ///
@@ -20,11 +19,6 @@ public record QueueParts(Limits limits, Platform platform, LocalState state, Nod
 
     int reportBytesMax() {
         return Math.min(REPORT_BYTES_MAX, limits.frameBytesMax() / 2);
-    }
-
-    /// Whether all nodes know the notes and the messages about queues.
-    boolean isUpgraded() {
-        return state.machine().version() >= RulesVersion.V7;
     }
 
     long nanoTime() {

@@ -9,7 +9,6 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
 import org.bellwether.api.NodeId;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 
 /// The callers that wait for a [QueueReport] from this node's survey, or from the leader.
@@ -34,12 +33,8 @@ final class QueueQuestions {
         var leader = raft == null ? null : raft.leader();
         if (raft == null || leader == null) {
             done.accept(new QueueReport.Unavailable("this node knows no leader"));
-        } else if (parts.state().machine().version() < RulesVersion.V5) {
-            done.accept(new QueueReport.Unavailable("the cluster's upgrade is not finished: once"
-                    + " every node runs the new binary, run `bell upgrade`"));
-        } else if (!raft.leads() && !parts.isUpgraded()) {
-            done.accept(new QueueReport.Unavailable(
-                    "until `bell upgrade`, only the leader shows queues, if it runs the new binary"));
+        } else if (parts.state().machine().isBelowFloor()) {
+            done.accept(new QueueReport.Unavailable(parts.context().notReady().what()));
         } else if (open.size() >= OPEN_MAX) {
             done.accept(
                     new QueueReport.Unavailable("too many requests for the queues are waiting"));

@@ -37,8 +37,7 @@ final class QueueSurvey {
         this.parts = parts;
         this.questions = questions;
         this.start = new Position(raft.term(), raft.last().index());
-        this.table = new QueueTable(() -> parts.state().machine().catalog().queues(),
-                parts::isUpgraded);
+        this.table = new QueueTable(() -> parts.state().machine().catalog().queues());
         this.background = new BackgroundThread(parts.platform().urgent(), parts.platform().loop(),
                 parts.context());
         this.lastReadNanos = parts.nanoTime();
@@ -70,7 +69,7 @@ final class QueueSurvey {
     }
 
     private void load() {
-        isLoaded = !parts.isUpgraded() || !parts.state().machine().catalog().hasOtherRows();
+        isLoaded = !parts.state().machine().catalog().hasOtherRows();
         if (isLoaded) return;
         read(KnownQueueRows::all, notes -> {
             notes.forEach((key, content) -> table.inherit(key, QueueNote.decode(content)));

@@ -6,7 +6,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.bellwether.api.Bytes;
@@ -38,7 +37,6 @@ final class QueueTable {
     private static final int ENTRY_NOTES_MAX = 64;
 
     private final Supplier<RedeliveryScope> settings;
-    private final BooleanSupplier redeliversSortedSets;
     private final Map<Location, KnownQueue> queues = new LinkedHashMap<>();
     /// The keys whose notes must be written or deleted.
     private final SequencedSet<Location> unsaved = new LinkedHashSet<>();
@@ -48,9 +46,8 @@ final class QueueTable {
     private int earlyNotes;
     private long nowMillis;
 
-    QueueTable(Supplier<RedeliveryScope> settings, BooleanSupplier redeliversSortedSets) {
+    QueueTable(Supplier<RedeliveryScope> settings) {
         this.settings = settings;
-        this.redeliversSortedSets = redeliversSortedSets;
     }
 
     /// Sets the clock, so that writes need not read one.
@@ -178,7 +175,7 @@ final class QueueTable {
             reportBytes += queue.bytes();
             if (reportBytes > bytesMax) break;
             figures.add(
-                    queue.figures(settings.get(), redeliversSortedSets.getAsBoolean(), nowMillis));
+                    queue.figures(settings.get(), nowMillis));
         }
         return new QueueReport.Listed(figures, ranking.size() - figures.size());
     }

@@ -137,8 +137,8 @@ final class ReadScheduler {
     }
 
     private static boolean isQuery(Read.Plain read) {
-        return read instanceof Read.AnyQuery
-                || read instanceof Read.InDatabase(var _, Read.AnyQuery _);
+        return read instanceof Read.DefinedQuery
+                || read instanceof Read.InDatabase(var _, Read.DefinedQuery _);
     }
 
     /// @param refused the outcome on the event loop

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 
 /// Knows which jobs Celery's workers have not recorded yet. A worker writes the tag of each job to
@@ -35,7 +34,7 @@ public final class JobRecords {
     }
 
     void await(long tag, PopDelivery pop) {
-        if (!returned.contains(tag) && parts.machine().version() >= RulesVersion.V8)
+        if (!returned.contains(tag))
             awaited.put(tag, pop);
     }
 

@@ -12,7 +12,6 @@ import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.call.ReturnedJobs;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,11 +99,8 @@ final class OrphanSweep {
     }
 
     private void write(Batch batch, List<PopId> pops) {
-        var call = parts.machine().version() >= RulesVersion.V8
-                ? PopRelease.REDELIVER_POPS
-                : PopRelease.RETURN_POPS;
         runningWrites++;
-        parts.writes().accept(call.of(pops), outcome -> {
+        parts.writes().accept(PopRelease.REDELIVER_POPS.of(pops), outcome -> {
             runningWrites--;
             if (!(outcome instanceof Outcome.Applied applied)) {
                 log.debug("redelivery: the return of {} pops failed ({}), and is retried",

@@ -43,7 +43,7 @@ public final class PlannedStops {
     void ask(Duration timeout, Runnable done) {
         var raft = parts.context().raft();
         var request = new PeerMessage.PlannedStop(false);
-        if (raft != null && request.isKnownIn(parts.machine().version())) {
+        if (raft != null && !parts.machine().isBelowFloor()) {
             raft.membership().members().forEach(member -> awaited.add(member.id()));
             awaited.forEach(node -> send(node, request));
         }

@@ -31,7 +31,6 @@ import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.redelivery.PopDelivery.State;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -105,9 +104,8 @@ public final class Redelivery implements PopTracker {
         if (queues.isOff()) return false;
         var role = machine().calls().roleOf(call);
         if (LibraryQueue.isRqMove(role, call.arguments()))
-            return machine().version() >= RulesVersion.V9
-                    && queues.covers(call.arguments().getFirst(), true);
-        if (role != QueueRole.LIST_POP && !(role == QueueRole.MEMBER_POP && coversScripts()))
+            return queues.covers(call.arguments().getFirst(), true);
+        if (role != QueueRole.LIST_POP && role != QueueRole.MEMBER_POP)
             return false;
         var form = PopForm.of(call.signature(), role);
         for (var key : call.keys())
@@ -122,7 +120,7 @@ public final class Redelivery implements PopTracker {
 
     @Override
     public boolean coversScripts() {
-        return !queues.isOff() && parts.machine().version() >= RulesVersion.V7;
+        return !queues.isOff();
     }
 
     @Override
@@ -379,8 +377,7 @@ public final class Redelivery implements PopTracker {
     }
 
     private boolean answersPings(NodeId node) {
-        return FailureWatch.PROBE.isKnownIn(parts.machine().version())
-                && !node.equals(parts.settings().self());
+        return !node.equals(parts.settings().self());
     }
 
     /// A pop is decided early only if no unnoticed failure can have made its worker drop it.

@@ -12,7 +12,6 @@ import org.bellwether.fields.FieldReader;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.request.RequestDescription;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// A command in the one form in which a node queues, forwards and executes it. It is checked,
@@ -30,8 +29,6 @@ public final class Write {
     public final boolean isScript;
     public final boolean isSequence;
     public final boolean isPiece;
-    /// The first version of the state machine that supports the command.
-    public final int version;
     /// Whether the command can only make the tables smaller. Such writes may use the reserved disk
     /// space.
     public final boolean onlyRemoves;
@@ -52,7 +49,6 @@ public final class Write {
         this.change = command instanceof Command.Change it ? it : null;
         this.isScript = command instanceof Command.Program;
         this.isSequence = command instanceof Sequence;
-        this.version = RulesVersion.neededBy(command);
         this.onlyRemoves = command.onlyRemoves();
         this.encoded = bytes <= ENCODED_BYTES_MAX ? encoded : null;
         this.decoded = bytes <= KEPT_BYTES_MAX || this.encoded == null ? command : null;
@@ -67,7 +63,6 @@ public final class Write {
         this.isScript = false;
         this.isSequence = false;
         this.isPiece = false;
-        this.version = RulesVersion.V5;
         // Its execution shows whether it needs space.
         this.onlyRemoves = true;
         this.isUndecoded = true;

@@ -3,8 +3,6 @@ package org.bellwether.node.snapshots;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import org.bellwether.request.RulesVersion;
-import org.bellwether.transport.SnapshotHead;
 
 /// The slices of a snapshot that the receiver has requested and not got yet. With several on their way,
 /// the round trip does not limit the rate. They share a link with heartbeats, so their number falls
@@ -13,20 +11,10 @@ final class SliceWindow {
     static final int SLICES_MAX = 16;
     private static final long DELAY_NANOS_MAX = Duration.ofMillis(500).toNanos();
 
-    private final int sizeMax;
     private final Deque<Long> requestedNanos = new ArrayDeque<>();
     private int size = 1;
     /// The head is part 0.
     private int lastReceived;
-
-    SliceWindow(SnapshotHead head) {
-        this.sizeMax = sizeMax(head);
-    }
-
-    /// Programs that do not know version 5 of the rules take one request at a time.
-    static int sizeMax(SnapshotHead head) {
-        return head.metadata().version() >= RulesVersion.V5 ? SLICES_MAX : 1;
-    }
 
     int lastReceived() {
         return lastReceived;
@@ -56,7 +44,7 @@ final class SliceWindow {
         if (isEmpty() || part != lastReceived + 1) return false;
         lastReceived = part;
         boolean isLate = nowNanos - requestedNanos.removeFirst() > DELAY_NANOS_MAX;
-        size = Math.clamp(isLate ? size - 1 : size + 1, 1, sizeMax);
+        size = Math.clamp(isLate ? size - 1 : size + 1, 1, SLICES_MAX);
         return true;
     }
 

@@ -242,7 +242,7 @@ public final class SnapshotFetch implements TableReader {
             giveUp(now, "this node has no space for it");
             return;
         }
-        now.window = new SliceWindow(begin.head());
+        now.window = new SliceWindow();
         now.head = begin.head();
         log.debug("receiving a snapshot of {} keys at log position {} from {}",
                 begin.head().metadata().keys(), begin.head().position(), context.nameOf(from));

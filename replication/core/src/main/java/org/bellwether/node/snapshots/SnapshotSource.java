@@ -137,7 +137,7 @@ public final class SnapshotSource implements TableReader {
         long ahead = (long) request.part() - sending.part;
         if (ahead <= 0 && -ahead < sending.sent.size()) {
             context.send(from, sending.sent.get(sending.sent.size() - 1 + (int) ahead));
-        } else if (ahead > 0 && ahead <= SliceWindow.sizeMax(sending.head)) {
+        } else if (ahead > 0 && ahead <= SliceWindow.SLICES_MAX) {
             sending.requested = Math.max(sending.requested, request.part());
             readNext(sending);
         }
@@ -264,7 +264,7 @@ public final class SnapshotSource implements TableReader {
                     (loop.nanoTime() - sending.startedNanos) / 1_000_000);
         }
         sending.usedNanos = loop.nanoTime();
-        if (sending.sent.size() == SliceWindow.sizeMax(sending.head)) sending.sent.removeFirst();
+        if (sending.sent.size() == SliceWindow.SLICES_MAX) sending.sent.removeFirst();
         sending.sent.add(new PeerMessage.SnapshotSlice(sending.transfer, sending.part,
                 slice.isLast(), slice.bytes()));
         context.send(sending.to, sending.sent.getLast());

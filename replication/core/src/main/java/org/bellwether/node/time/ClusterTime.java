@@ -1,6 +1,5 @@
 package org.bellwether.node.time;
 
-import java.time.Instant;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.bellwether.api.NodeId;
@@ -13,12 +12,10 @@ import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Raft;
-import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
-import org.jspecify.annotations.Nullable;
 
 /// The cluster's clocks, which the log carries: the leader stamps every entry of commands.
 public final class ClusterTime {
@@ -31,7 +28,6 @@ public final class ClusterTime {
     private final WallClockExchange wallClocks;
     private final ClusterClock clock;
     private final ClockReports reports = new ClockReports();
-    private final UpgradeAnnouncement announcement;
     private long lastAppliedTerm;
     /// The last term whose leader's time this node knows.
     private long knownTerm = -1;
@@ -49,8 +45,7 @@ public final class ClusterTime {
         this.machine = state.machine();
         this.context = context;
         this.loop = platform.loop();
-        this.wallClocks = new WallClockExchange(self, platform, machine, transport, context);
-        this.announcement = new UpgradeAnnouncement(settings.maintenance());
+        this.wallClocks = new WallClockExchange(self, platform, transport, context);
         this.clock = new ClusterClock(hasEntryUnderWay);
     }
 
@@ -78,17 +73,13 @@ public final class ClusterTime {
         long before = clock.hasGap() ? clock.now(nanos, wall).elapsedMillis() : Long.MAX_VALUE;
         var stamp = clock.decide(nanos, wall, majority);
         downtimeMillis += Math.max(0, stamp.elapsedMillis() - before);
-        return wallClocks.isSupported()
-                ? stamp
-                : new Stamp(stamp.elapsedMillis(), stamp.dateMillis());
+        return stamp;
     }
 
-    /// Returns the time for the entry that puts a version of the state machine's rules into effect.
-    Stamp stampOf(int version) {
+    /// Returns the time for a marker that raises the version. The first one must bring a date.
+    Stamp stampWithDate() {
         var now = stamp();
-        return now.hasDate() || version < CommitMetadata.DATES_VERSION
-                ? now
-                : new Stamp(now.elapsedMillis(), wallClocks.ownMillis());
+        return now.hasDate() ? now : new Stamp(now.elapsedMillis(), wallClocks.ownMillis());
     }
 
     /// Only a leader sends a status, and that may arrive before Raft knows the leader.
@@ -105,14 +96,12 @@ public final class ClusterTime {
 
     public void onHeartbeat(Raft raft, long nowNanos) {
         wallClocks.onHeartbeat(raft, nowNanos);
-        var decided = stamp();
+        var date = stamp();
         if (raft.leads() && isSet(raft)) {
             reports.downtimeCounted(downtimeMillis);
             downtimeMillis = 0;
         }
         var offsets = new TreeMap<NodeId, Long>();
-        // Before version 9 this node's clock stands for the majority, and so cannot differ from it.
-        var date = wallClocks.isSupported() ? decided : now();
         if (date.hasDate() && raft.leader() != null) {
             for (var member : raft.membership().members()) {
                 var its = wallClocks.of(member.id(), nowNanos);
@@ -132,7 +121,7 @@ public final class ClusterTime {
     /// wait for a heartbeat: a follower that has never heard a leader's time would take a step of
     /// all wall clocks for downtime.
     public boolean takeFirstReport(Raft raft) {
-        if (hasSharedTime || !raft.leads() || !isSet(raft) || !logged.hasDate()) return false;
+        if (hasSharedTime || !raft.leads() || !isSet(raft) || machine.isBelowFloor()) return false;
         hasSharedTime = true;
         return true;
     }
@@ -147,15 +136,12 @@ public final class ClusterTime {
     ///
     /// @param term of the last entry that they include
     public void tablesReplaced(long term) {
-        // A replica's snapshot may skip the entry that withdrew the announcement.
-        var raft = context.raft();
-        if (raft == null || !raft.leads()) announcement.withdraw();
         lastAppliedTerm = term;
         follow(term);
     }
 
     public void applied(Entry entry) {
-        enterTermOf(entry);
+ lastAppliedTerm = entry.term();
         if (entry.kind() != Entry.Kind.COMMANDS || Payload.isUpgrade(entry.payload()))
             wallClocks.clusterChanged();
         // A leader applies the empty entry of its term before any write.
@@ -182,31 +168,5 @@ public final class ClusterTime {
         } else {
             clock.applied(logged, loop.nanoTime());
         }
-    }
-
-    /// An announcement ends with its term. After a restart, any entry can be the first of its term.
-    private void enterTermOf(Entry entry) {
-        if (entry.term() > lastAppliedTerm) announcement.withdraw();
-        lastAppliedTerm = entry.term();
-    }
-
-    /// A marker was applied that makes or withdraws the [UpgradeAnnouncement].
-    public void announcementApplied(Entry entry) {
-        enterTermOf(entry);
-        var marker = entry.payload();
-        if (Payload.versionOf(marker) < machine.version()) {
-            announcement.withdraw();
-        } else {
-            announcement.make(Payload.elapsedMillis(marker));
-        }
-    }
-
-    UpgradeAnnouncement announcement() {
-        return announcement;
-    }
-
-    /// Returns when newer rules of the state machine come into effect by themselves; null if that is not known.
-    public @Nullable Instant upgradeEnd() {
-        return announcement.end(now());
     }
 }

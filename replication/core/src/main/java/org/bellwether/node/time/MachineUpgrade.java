@@ -1,16 +1,9 @@
 package org.bellwether.node.time;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import org.bellwether.api.Member;
-import org.bellwether.api.NodeId;
-import org.bellwether.api.Outcome;
-import org.bellwether.api.Refusal;
-import org.bellwether.api.Result;
+import org.bellwether.api.NoteEdit;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
@@ -18,148 +11,184 @@ import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.bellwether.api.Command;
+import org.bellwether.api.Member;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.jspecify.annotations.Nullable;
 
-/// Raises the version of the state machine's rules. The leader appends an entry for it, so all nodes change at the same
-/// position; there is no way back. This needs programs on all nodes that know the new rules, and an operator who asks for
-/// it, or a day without an answer: see [UpgradeAnnouncement].
+/// Raises the cluster version. The leader appends a marker for it, so all nodes change at the same
+/// entry; there is no way back. It lives for one term.
 ///
-/// A node that is down delays this, since its program may be old. Only a new cluster begins with the newest
-/// version that its leader knows.
+/// * A new cluster gets the newest version of its leader at once.
+/// * A cluster below the [floor][RulesVersion#FLOOR] gets the floor once a majority of the voters
+///   knows it. With fewer, older nodes could commit the marker, and halt. To wait for all would let
+///   one dead member stop the cluster for good.
+/// * Any other cluster gets the newest version when an operator asks for it and all members know it,
+///   or when its [UpgradeAnnouncement] is due. A voter that is down delays that, because its binary
+///   may be old. A learner that is down does not, because the cluster can do without it.
 public final class MachineUpgrade {
+    private final Duration delay;
     private final Machine machine;
     private final ClusterTime time;
-    private final UpgradeAnnouncement announcement;
     private final NodeContext context;
+    private final BiConsumer<Command, Runnable> writer;
+    /// The term of the last entry before this leader's.
+    private final long previousTerm;
     /// The newest version that each node knows.
     private final Map<NodeId, Integer> knownVersions = new HashMap<>();
     private final List<PendingWrite> requests = new ArrayList<>();
     private int proposed;
-    /// Whether this leader has announced the new version.
-    private boolean isAnnounced;
-    /// Whether the log may have an announcement of this leader that no later marker withdraws.
-    private boolean isAnnouncementInLog;
+    private boolean isWritingNote;
+    /// Whether a member has reported the previous binary since the note was last found absent.
+    private boolean hasSeenOldBinary;
 
-    public MachineUpgrade(NodeId self, Machine machine, ClusterTime time, NodeContext context) {
+    /// @param writer performs a command, and runs the task after any outcome
+    public MachineUpgrade(NodeSettings settings, Raft raft, Machine machine, ClusterTime time,
+            NodeContext context, BiConsumer<Command, Runnable> writer) {
+        this.delay = settings.maintenance().upgradeAfter();
         this.machine = machine;
         this.time = time;
-        this.announcement = time.announcement();
         this.context = context;
-        knownVersions.put(self, machine.versionMax());
+        this.writer = writer;
+        // A new leader's last entry is the empty one of its term.
+        this.previousTerm = raft.termAt(Math.max(raft.base().index(), raft.last().index() - 1));
+        knownVersions.put(settings.self(), machine.versionMax());
     }
 
     /// Receives the newest version that a node knows.
     public void reported(NodeId from, int itsVersionMax) {
         knownVersions.put(from, itsVersionMax);
+        hasSeenOldBinary |= itsVersionMax < machine.versionMax();
     }
 
-    /// A node that has stopped may come back with another program.
+    /// A node that has stopped may come back with another binary.
     public void disconnected(NodeId peer) {
         knownVersions.remove(peer);
     }
 
-    /// Returns the writes that the current version supports and refuses the others. Nodes with an old program
-    /// could not read them in the log.
-    public List<PendingWrite> admit(List<PendingWrite> writes) {
-        int version = machine.version();
-        var admitted = new ArrayList<PendingWrite>(writes.size());
-        for (var write : writes) {
-            if (write.command.version <= version)
-                admitted.add(write);
-            else
-                write.answer(new Outcome.Refused(
-                        Machine.needsNewerRules(write.command.version, version)));
-        }
-        return admitted;
+    /// Whether writes wait for a marker, because the version is below the floor.
+    public boolean isUrgent() {
+        return machine.isBelowFloor();
     }
 
-    /// Takes a request to put the newest rules into effect now. It is answered when this node has applied them.
+    /// Takes a request for the newest version. It is answered when this node has applied that.
     public void request(Raft raft, PendingWrite request) {
-        var old = membersWithoutNewestVersion(raft.membership());
+        var old = raft.membership().members().stream().filter(knowsNewest().negate())
+                .map(Member::name).toList();
         if (old.isEmpty()) {
             requests.add(request);
             advance(raft);
         } else {
             request.answer(new Outcome.Refused(new Refusal.Conflict("not every node is known to"
                     + " support cluster version " + machine.versionMax()
-                    + ": start this binary on "
-                    + String.join(", ", old) + " first")));
+                    + ": start this binary on " + String.join(", ", old) + " first")));
         }
     }
 
-    private List<String> membersWithoutNewestVersion(Membership list) {
-        return list.members().stream()
-                .filter(member -> knownVersions.getOrDefault(member.id(), 1) < machine.versionMax())
-                .map(Member::name).toList();
-    }
-
-    /// Announces or raises the version if all members know a newer one.
+    /// Raises the version, or renews its announcement, if the members' binaries allow that.
     public void advance(Raft raft) {
         if (machine.version() >= machine.versionMax()) {
             PendingCall.answerAll(takeRequests(),
                     new Outcome.Applied(Result.Done.DONE, machine.revision()));
-            return;
-        }
-        if (isAnyNodeOld(raft.membership())) {
-            announcement.withdraw();
-            isAnnounced = false;
         }
         // Entries that are not applied yet may contain writes, or another version.
-        if (!time.isSet(raft) || !context.logHasRoom()) return;
-        if (isFirstPending()) {
+        if (!time.isSet(raft) || !context.tablesAreTrusted()) return;
+        if (machine.isNew()) {
             raise(machine.versionMax());
+        } else if (machine.isBelowFloor()) {
+            // This may use the reserved space, because deletes wait for it too.
+            if (majorityKnowsFloor(raft.membership())) raise(RulesVersion.FLOOR);
+        } else {
+            var announced = renewAnnouncement(raft);
+            boolean isDue = announced != null && announced.millisLeft(delay, time.stamp()) == 0;
+            if ((isDue || !requests.isEmpty()) && mayFinalize(raft.membership())
+                    && context.logHasRoom())
+                raise(machine.versionMax());
+        }
+    }
+
+    /// Stops this leader if it cannot raise the version to the floor, and keeps an older node from
+    /// leading.
+    public void stopBesideOlderRelease(Raft raft) {
+        if (!machine.hasOldData() || !time.isSet(raft) || proposed > 0
+                || majorityKnowsFloor(raft.membership()))
             return;
-        }
-        int common = versionKnownToAll(raft.membership());
-        if (common <= machine.version()) {
-            if (!isAnnounced) withdrawInLog();
-        } else if (!requests.isEmpty() || isAnnounced && announcement.isDue(time.stamp())) {
-            raise(common);
-        } else if (!isAnnounced) {
-            announce();
+        for (var member : raft.membership().members()) {
+            if (knownVersions.getOrDefault(member.id(), RulesVersion.FLOOR) < RulesVersion.FLOOR) {
+                context.fail(new OlderReleaseException(member.name(), machine.version()));
+                return;
+            }
         }
     }
 
-    /// The announcement of an earlier leader does not count: the previous program may have run since.
-    private void announce() {
-        announcement.withdraw();
-        isAnnounced = propose(machine.version());
-        isAnnouncementInLog |= isAnnounced;
+    /// Writes the note that is right now, and returns its announcement once the tables have it.
+    private @Nullable UpgradeAnnouncement renewAnnouncement(Raft raft) {
+        if (isWritingNote) return null;
+        var stored = machine.catalog().settings().note(UpgradeAnnouncement.NOTE);
+        if (stored.isEmpty()) hasSeenOldBinary = false;
+        var wanted = announcementFor(raft);
+        var text = wanted == null ? "" : wanted.text();
+        if (text.equals(stored)) return wanted;
+        isWritingNote = true;
+        writer.accept(new NoteEdit(UpgradeAnnouncement.NOTE, stored, text),
+                () -> isWritingNote = false);
+        return null;
     }
 
-    private void withdrawInLog() {
-        // No marker can name version 1.
-        if (isAnnouncementInLog && machine.version() >= RulesVersion.V3)
-            isAnnouncementInLog = !propose(machine.version() - 1);
+    private @Nullable UpgradeAnnouncement announcementFor(Raft raft) {
+        if (machine.version() >= machine.versionMax() || hasSeenOldBinary) return null;
+        var stored = UpgradeAnnouncement.in(machine);
+        if (stored != null && (stored.term() == raft.term() || stored.term() == previousTerm))
+            return new UpgradeAnnouncement(stored.version(), raft.term(), stored.sinceMillis());
+        return mayFinalize(raft.membership())
+                ? new UpgradeAnnouncement(machine.versionMax(), raft.term(),
+                        time.stamp().elapsedMillis())
+                : null;
     }
 
     private void raise(int version) {
-        if (version > proposed && propose(version)) proposed = version;
+        if (version > Math.max(proposed, machine.version())
+                && context.propose(Payload.upgrade(version, time.stampWithDate())))
+            proposed = version;
     }
 
-    private boolean propose(int version) {
-        var stamp = time.stampOf(Math.max(version, machine.version()));
-        return context.propose(Payload.upgrade(version, stamp));
+    private Predicate<Member> knowsNewest() {
+        return member -> knownVersions.getOrDefault(member.id(), 0) >= machine.versionMax();
     }
 
-    /// Whether a marker would raise the version, although a node has stopped or was rolled back
-    /// while it waited.
+    private boolean mayFinalize(Membership membership) {
+        return membership.members().stream()
+                .filter(member -> member.voter() || knownVersions.containsKey(member.id()))
+                .allMatch(knowsNewest());
+    }
+
+    private boolean majorityKnowsFloor(Membership membership) {
+        var voters = membership.voters();
+        return voters.stream()
+                .filter(voter -> knownVersions.getOrDefault(voter, 0) >= RulesVersion.FLOOR)
+                .count() > voters.size() / 2;
+    }
+
+    /// Whether a marker would finalize the upgrade, although a node has stopped or was rolled back
+    /// while it waited for a slow write.
     public boolean isOutdated(Raft raft, byte[] marker) {
-        return Payload.isUpgrade(marker) && !isFirstPending() && Payload.versionOf(marker) > Math
-                .max(machine.version(), versionKnownToAll(raft.membership()));
+        return Payload.isUpgrade(marker) && !mayFinalize(raft.membership());
     }
 
     /// Takes back a marker that was accepted during a slow write, but was not appended.
     /// [#advance] decides again once there is space, because a node may be rolled back by then.
     public void markerDropped(byte[] marker) {
-        if (!Payload.isUpgrade(marker)) return;
-        int version = Payload.versionOf(marker);
-        if (version > machine.version()) {
-            proposed = 0;
-        } else if (version == machine.version()) {
-            isAnnounced = false;
-        } else {
-            isAnnouncementInLog = true;
-        }
+        if (Payload.isUpgrade(marker)) proposed = 0;
     }
 
     /// Answers the requests whose time is over.
@@ -174,23 +203,5 @@ public final class MachineUpgrade {
         var taken = List.copyOf(requests);
         requests.clear();
         return taken;
-    }
-
-    /// Whether a new cluster still has to get its first version. That takes a round trip after the first election.
-    public boolean isFirstPending() {
-        return machine.version() < machine.versionMax() && machine.isNew();
-    }
-
-    private int versionKnownToAll(Membership list) {
-        int common = Integer.MAX_VALUE;
-        for (var member : list.members())
-            common = Math.min(common, knownVersions.getOrDefault(member.id(), 1));
-        return common;
-    }
-
-    /// A node that has not reported since the election may be new.
-    private boolean isAnyNodeOld(Membership list) {
-        return list.members().stream().anyMatch(member -> knownVersions
-                .getOrDefault(member.id(), Integer.MAX_VALUE) <= machine.version());
     }
 }

@@ -1,51 +1,42 @@
 package org.bellwether.node.time;
 
-import java.time.Instant;
-import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.machine.Machine;
 import org.bellwether.storage.Stamp;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers when the leader announced that all nodes support a newer cluster version. The upgrade
-/// is finalized after [MaintenanceConfig#upgradeAfter], or earlier with a
-/// [org.bellwether.api.Command.Upgrade]. Until then, every node can return to the previous binary.
+/// Says since when all voters have run a binary with a newer cluster version. The upgrade is finalized
+/// some time after that, and until then every node can return to the previous binary.
 ///
-/// Every node follows the announcement in the log, to show its end. A marker with the version in
-/// effect makes it. A marker with a lower version withdraws it, and so does a new term. Every
-/// release can apply both markers, because no marker lowers the version.
-final class UpgradeAnnouncement {
-    private final long delayMillis;
-    /// The time of the announcement, as [Stamp#elapsedMillis]; 0 if there is no announcement.
-    private long madeMillis;
+/// It is a note in the tables, so it outlasts elections and restarts. Each leader renews it with its
+/// term. A term without a renewal voids it, because that leader may have run the previous binary.
+///
+/// @param sinceMillis as [Stamp#elapsedMillis]
+public record UpgradeAnnouncement(int version, long term, long sinceMillis) {
+    static final String NOTE = "upgrade";
+    private static final Pattern TEXT = Pattern.compile("([0-9]{1,9}) ([0-9]{1,18}) ([0-9]{1,18})");
 
-    UpgradeAnnouncement(MaintenanceConfig config) {
-        this.delayMillis = config.upgradeAfter().toMillis();
+    /// Returns the announcement of this binary's newest version; null if there is none.
+    public static @Nullable UpgradeAnnouncement in(Machine machine) {
+        var parts = TEXT.matcher(machine.catalog().settings().note(NOTE));
+        if (!parts.matches() || Integer.parseInt(parts.group(1)) != machine.versionMax())
+            return null;
+        return new UpgradeAnnouncement(machine.versionMax(), Long.parseLong(parts.group(2)),
+                Long.parseLong(parts.group(3)));
     }
 
-    /// @param atMillis the time, as [Stamp#elapsedMillis]
-    void make(long atMillis) {
-        madeMillis = atMillis;
+    String text() {
+        return version + " " + term + " " + sinceMillis;
     }
 
-    private boolean isMade() {
-        return madeMillis > 0;
+    long millisLeft(Duration delay, Stamp now) {
+        return Math.max(0, sinceMillis + delay.toMillis() - now.elapsedMillis());
     }
 
-    /// A node runs the previous binary, or may have done so.
-    void withdraw() {
-        madeMillis = 0;
-    }
-
-    boolean isDue(Stamp now) {
-        return isMade() && millisLeft(now) == 0;
-    }
-
-    private long millisLeft(Stamp now) {
-        return Math.max(0, madeMillis + delayMillis - now.elapsedMillis());
-    }
-
-    /// Returns the time of the automatic finalization; null if none is announced.
-    @Nullable
-    Instant end(Stamp now) {
-        return isMade() ? Instant.ofEpochMilli(now.clockMillis() + millisLeft(now)) : null;
+    /// Returns the time of the automatic finalization.
+    public Instant end(Duration delay, Stamp now) {
+        return Instant.ofEpochMilli(now.clockMillis() + millisLeft(delay, now));
     }
 }

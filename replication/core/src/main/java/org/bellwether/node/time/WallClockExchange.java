@@ -6,18 +6,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.bellwether.api.NodeId;
-import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the wall clocks of this node and of all members that it is linked to. Before cluster
-/// version 9 a node reads only its own, which then stands for the majority.
+/// Reads the wall clocks of this node and of all members that it is linked to.
 ///
 /// Each reading is kept as its distance from this node's monotonic clock, so a step of this node's
 /// wall clock changes none of the others.
@@ -32,7 +29,6 @@ public final class WallClockExchange {
     private final NodeId self;
     private final Loop loop;
     private final LongSupplier wallMillis;
-    private final Machine machine;
     private final Transport transport;
     private final NodeContext context;
     private final Map<NodeId, Reading> readings = new TreeMap<>();
@@ -45,12 +41,11 @@ public final class WallClockExchange {
 
     private record Reading(ClockRange offset, long sentNanos) {}
 
-    public WallClockExchange(NodeId self, Platform platform, Machine machine, Transport transport,
+    public WallClockExchange(NodeId self, Platform platform, Transport transport,
             NodeContext context) {
         this.self = self;
         this.loop = platform.loop();
         this.wallMillis = platform.wallMillis();
-        this.machine = machine;
         this.transport = transport;
         this.context = context;
         this.idOffset = platform.firstRequestId();
@@ -78,7 +73,6 @@ public final class WallClockExchange {
     private @Nullable ClockRange offsetOfMajority(long nowNanos) {
         var raft = context.raft();
         if (raft == null) return null;
-        if (!isSupported()) return ClockRange.at(ownOffsetMillis);
         var voters = raft.membership().voters();
         var offsets = new ArrayList<ClockRange>();
         for (var voter : voters) {
@@ -128,7 +122,7 @@ public final class WallClockExchange {
 
     /// The reply arrives before an election can end, so the first entry has the majority's date.
     public void linkOpened(NodeId peer) {
-        if (isSupported()) ask(peer);
+        ask(peer);
     }
 
     void onHeartbeat(Raft raft, long nowNanos) {
@@ -145,19 +139,17 @@ public final class WallClockExchange {
     }
 
     private void askIfDue(Raft raft, long nowNanos) {
-        if (nowNanos - roundNanos < ROUND_NANOS || !isSupported()) return;
-        roundNanos = nowNanos;
+        if (nowNanos - roundNanos < ROUND_NANOS) return;
+ roundNanos = nowNanos;
         for (var member : raft.membership().members()) {
             if (!member.id().equals(self) && transport.isLinked(member.id())) ask(member.id());
         }
     }
 
     private void ask(NodeId peer) {
+        // A peer that cannot be asked yet must not wait for a whole round.
+        if (!context.isUnderstoodBy(peer)) roundNanos = loop.nanoTime() - ROUND_NANOS;
         context.send(peer, new PeerMessage.ClockRequest(idOffset + loop.nanoTime()));
-    }
-
-    boolean isSupported() {
-        return machine.version() >= RulesVersion.V9;
     }
 
     private static boolean isOld(long sentNanos, long nowNanos) {

@@ -12,7 +12,6 @@ import org.bellwether.api.WaitingCall;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.writes.SpaceCheck;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitPlace;
@@ -152,7 +151,7 @@ final class WaitingPops {
     }
 
     private boolean wantsReceiptsFrom(KnownLeader leader) {
-        return parts.machine().version() >= RulesVersion.V6 && !leader.node().equals(parts.self());
+        return !leader.node().equals(parts.self());
     }
 
     /// Sends the last acceptances, because only a reply to them shows that nothing was taken.

@@ -15,7 +15,6 @@ import org.bellwether.machine.rows.Location;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.writes.WaitingCalls;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -72,9 +71,9 @@ public final class Waits implements WaitingCalls {
 
     /// Begins or ends this node's work as the leader.
     ///
-    /// @return the leader; null also under older rules, because a node may not know the messages then
+    /// @return the leader; null also below the floor, where the leader may not know the messages
     private @Nullable KnownLeader followTerm() {
-        var leader = parts.machine().version() < RulesVersion.V4 ? null : parts.host().leader();
+        var leader = parts.machine().isBelowFloor() ? null : parts.host().leader();
         boolean leads = leader != null && leader.node().equals(parts.self());
         if (leading != null && (leader == null || !leads || leader.term() != leading.term)) {
             leading.close();

@@ -135,7 +135,7 @@ public final class AppendedWrites {
     void reachedTerm(long term) {
         while (!entries.isEmpty() && entries.getFirst().at().term() < term) {
             var lost = removeFirst();
-            // A membership, or an entry of the legacy rules, was made for the state of its time.
+            // A membership was made for the state of its time.
             if (lost.outcomes().isEmpty())
                 PendingCall.answerAll(lost.callers(), Inbox.LOST_WITH_LEADERSHIP);
             else

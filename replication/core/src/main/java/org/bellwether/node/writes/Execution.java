@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The work that a leader has done ahead of its storage: the layers of its entries, and the slow or
 /// large write that is under way. [WriteExecutor] does such work. The defaults describe a node that
-/// does none, because it follows, or leads under legacy rules.
+/// does none, because it follows, or does not serve yet.
 interface Execution {
     Execution NONE = new Execution() {
     };

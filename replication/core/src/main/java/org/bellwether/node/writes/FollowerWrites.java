@@ -29,7 +29,8 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
     public void dispatch(Raft raft) {
         var leader = raft.leader();
         if (stages.inbox.isEmpty() || leader == null || !parts.transport().isLinked(leader)) return;
-        if (!awaitsEarlierWrites(raft.term())) forward(raft, leader);
+        if (parts.context().isUnderstoodBy(leader) && !awaitsEarlierWrites(raft.term()))
+ forward(raft, leader);
     }
 
     /// Whether earlier writes may still return to the inbox. Later ones must not overtake them.
@@ -48,9 +49,8 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
                     || stages.clients.dropIfAbandoned(write, nowNanos))
                 continue;
             var refusal = refusalToForward(write.command);
-            // The first release cannot read an upgrade.
-            if (!write.addressee.allowsForwarding(parts.limits().forwardHopsMax())
-                    || write.command.change instanceof Command.Upgrade) {
+            // `bell upgrade` must reach the leader itself, to learn which binary that runs.
+ if (write.addressee.isSent() || write.command.change instanceof Command.Upgrade) {
                 write.answer(new Outcome.NotLeader(raft.membership().find(leader)));
             } else if (refusal != null) {
                 write.answer(new Outcome.Refused(refusal));
@@ -58,7 +58,7 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
                 accepted.add(write);
             }
         }
-        stages.forwarded.forward(raft, accepted, nowNanos, parts.machine().version());
+        stages.forwarded.forward(raft, accepted, nowNanos);
         if (!taken.isEmpty() && !stages.inbox.isEmpty()) parts.context().scheduleTurn();
     }
 
@@ -68,6 +68,6 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
         int bytesMax = parts.context().writeLimits().frameBytesMax() - FRAME_FIELDS_BYTES;
         return write.bytes > bytesMax
                 ? new Refusal.OverLimit("encoded write", write.bytes, bytesMax, "bytes")
-                : parts.legacy().refusalToForward(write, parts.machine());
+                : null;
     }
 }

@@ -1,5 +1,7 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.transport.Addressee;
+import org.bellwether.machine.Machine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +26,8 @@ import org.bellwether.transport.PeerMessage.Forward;
 final class ForwardedWrites {
 
     private final Limits limits;
-    private final WriteOrder order;
+    private final Machine machine;
+ private final WriteOrder order;
     private final NodeContext context;
     private final ClientPresence clients;
     private final SentRequests sent;
@@ -36,7 +39,8 @@ final class ForwardedWrites {
 
     ForwardedWrites(WriteParts parts, Inbox inbox, ClientPresence clients) {
         this.limits = parts.limits();
-        this.inbox = inbox;
+        this.machine = parts.machine();
+ this.inbox = inbox;
         this.order = parts.order();
         this.sent = parts.sent();
         this.context = parts.context();
@@ -68,22 +72,20 @@ final class ForwardedWrites {
 
     /// Sends the writes in order. Consecutive writes share a message if they wait for the same
     /// acknowledgement.
-    ///
-    /// @param version of the rules in effect
-    void forward(Raft raft, List<PendingWrite> writes, long nowNanos, int version) {
+    void forward(Raft raft, List<PendingWrite> writes, long nowNanos) {
         var part = new ArrayList<PendingWrite>();
         long bytes = 0;
         for (var write : writes) {
             if (!part.isEmpty() && (!canShare(part.getLast(), write)
                     || bytes + write.command.bytes > limits.entryBytesMax())) {
-                send(raft, part, nowNanos, version);
+                send(raft, part, nowNanos);
                 part = new ArrayList<>();
                 bytes = 0;
             }
             part.add(write);
             bytes += write.command.bytes;
         }
-        if (!part.isEmpty()) send(raft, part, nowNanos, version);
+        if (!part.isEmpty()) send(raft, part, nowNanos);
     }
 
     /// Writes with [Ack#ALL] travel alone, because the leader answers each at its own deadline.
@@ -92,7 +94,7 @@ final class ForwardedWrites {
                 && (one.command.change == null) == (next.command.change == null);
     }
 
-    private void send(Raft raft, List<PendingWrite> writes, long nowNanos, int version) {
+    private void send(Raft raft, List<PendingWrite> writes, long nowNanos) {
         var leader = Objects.requireNonNull(raft.leader());
         var ack = writes.getFirst().ack;
         // The longest timeout counts. This node itself answers callers with a shorter one.
@@ -113,13 +115,13 @@ final class ForwardedWrites {
         if (ack == Ack.ALL) timeoutNanos -= timeoutNanos / 4;
         int millis = Math.clamp(timeoutNanos / 1_000_000, 1, limits.timeoutMillisMax());
         boolean changesTables = writes.getFirst().command.change == null;
-        var message = new Forward(sent.nextId(), order.addressee(raft.term()), millis, ack,
+        var message = new Forward(sent.nextId(), Addressee.leaderOf(raft.term()), millis, ack,
                 commands,
-                version >= RulesVersion.V6 && changesTables
+ changesTables
                         ? sent.oldestUnanswered()
                         : Forward.NO_RECEIPTS,
-                version >= RulesVersion.V8 && changesTables ? callers : List.of(),
-                version >= RulesVersion.V10 && changesTables
+ changesTables ? callers : List.of(),
+                machine.version() >= RulesVersion.V10 && changesTables
                         ? context.now().elapsedMillis() - absentNanos / 1_000_000
                         : Forward.UNSEEN);
         // Later writes must not wait for a transfer of leadership: its reply comes only after the

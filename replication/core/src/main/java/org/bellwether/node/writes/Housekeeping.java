@@ -100,7 +100,6 @@ final class Housekeeping implements Eviction.LogEnd {
     }
 
     boolean appendMarker(byte[] marker) {
-        // Markers keep their order, because one can withdraw the announcement of another.
         if (executor.state().isBusy() || deferred.hasMarker()) return deferred.addMarker(marker);
         log.appendMarker(raft, marker);
         return true;

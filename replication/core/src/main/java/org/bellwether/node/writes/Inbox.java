@@ -199,7 +199,7 @@ public final class Inbox {
             isSorted = false;
         } else {
             // Only the node of its client may repeat it. If that node reads receipts, it learns from
-            // the log that it must, and `ForwardReplies` drops this answer. An earlier release gets
+            // the log that it must, and `ForwardReplies` drops this answer. Any other node gets
             // the error, because after `NotLeader` it would repeat the write behind later ones.
             write.answer(LOST_WITH_LEADERSHIP);
         }

@@ -28,7 +28,6 @@ import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.RandomSource;
 import org.bellwether.request.RequestPart;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
@@ -76,18 +75,12 @@ public final class LargeValueWrites {
 
     /// Whether the command stores a large value, or may return one. Others go straight to [Writes].
     public boolean handles(Command command) {
-        return isLarge(command) || ReadThenWrite.returnsValue(command);
-    }
-
-    /// Whether the command has a large value, and the rules in effect can store one.
-    private boolean isLarge(Command command) {
-        return limits.hasLongValue(command)
-                && writes.allowsUploads();
+        return limits.hasLongValue(command) || ReadThenWrite.returnsValue(command);
     }
 
     /// Returns null if the command is valid.
     public @Nullable Refusal refusal(Command command, Ack ack) {
-        if (!isLarge(command)) return writes.refusal(command, ack);
+        if (!limits.hasLongValue(command)) return writes.refusal(command, ack);
         var refusal = limits.check(finish(NO_ID, command));
         return refusal == null ? ack.check(command) : refusal;
     }
@@ -109,7 +102,7 @@ public final class LargeValueWrites {
                 ? new ReadThenWrite(store.get(), loop,
                         new ReadThenWrite.Request(command, ack, deadlineNanos, reply))
                 : reply;
-        if (!isLarge(command)) {
+        if (!limits.hasLongValue(command)) {
             writes.add(command, ack, deadlineNanos, caller);
             return;
         }
@@ -290,7 +283,7 @@ public final class LargeValueWrites {
         @Override
         public void answered() {
             // Until they expire, the pieces of a failed write would keep full tables full.
-            if (sent > 0 && !mayHaveFinished && machine.version() >= RulesVersion.V6)
+            if (sent > 0 && !mayHaveFinished)
                 store.get().write(new Upload.Piece(finish.id(), 0, Bytes.EMPTY),
                         Duration.ofMillis(limits.timeoutMillisMax()), _ -> {});
             value = Bytes.EMPTY;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// The entries that a leader appends in one term, each with its layer. It is the only way into the
 /// log for anything that changes rows, so the [Layers] are the state at the end of the log.
 ///
-/// An entry can lack a layer: it is from before version 5, it travels in pieces, or the layers were
-/// dropped. Then the leader executes nothing until that entry is applied.
+/// An entry can lack a layer: it is from an earlier term, it travels in pieces, or the layers
+/// were dropped. Then the leader executes nothing until that entry is applied.
 final class LayeredLog {
     private final Machine machine;
     private final Storage storage;

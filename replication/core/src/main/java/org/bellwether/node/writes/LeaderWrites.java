@@ -1,5 +1,9 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.api.Bytes;
+import org.bellwether.raft.Event;
+import org.bellwether.storage.Stamp;
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Command;
@@ -14,15 +18,10 @@ import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RequestDescription;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage;
 
 /// Decides when a leader turns the waiting writes into entries. It lives for one term.
-///
-/// The term begins with the legacy [EntryMaker]. A [WriteExecutor] replaces it before the first
-/// entry under version 5 or later, which is the very first one unless the cluster is being
-/// upgraded.
 final class LeaderWrites implements WriteRole {
     static final Outcome STORAGE_FULL = new Outcome.Refused(new Refusal.StorageFull(
             "the leader's storage is full, on its disk or in memory; reads still work"));
@@ -37,7 +36,8 @@ final class LeaderWrites implements WriteRole {
     private final Inbox inbox;
     private final FencedRequests fenced = new FencedRequests();
     private final BatchPace pace;
-    private EntryMaker maker;
+    /// Null until it is needed, and while the cluster version is below the floor.
+    private @Nullable WriteExecutor executor;
 
     LeaderWrites(WriteParts parts, WriteStages stages, LeaseKeeper leases, Raft raft,
             LeaderTerm term) {
@@ -51,22 +51,34 @@ final class LeaderWrites implements WriteRole {
         this.inbox = stages.inbox;
         this.pace = new BatchPace(parts, stages);
         inbox.onLeading(parts.loop().nanoTime());
-        this.maker = parts.legacy().entryMaker(new LegacyWrites.LeaderParts(parts.state(),
-                parts.limits(), context, raft, inbox, stages.appended, parts.safeguards()), term);
     }
 
-    /// Returns the maker for the rules in effect.
-    EntryMaker entryMaker() {
-        if (!execution().isActive() && parts.machine().version() >= RulesVersion.V5) {
+    private WriteExecutor executor() {
+        if (executor == null) {
             var timers = leases.startTimers(parts.loop()::nanoTime, parts.platform().wallMillis());
-            maker = new WriteExecutor(parts, stages, timers, raft, term);
+            executor = new WriteExecutor(parts, stages, timers, raft, term);
         }
-        return maker;
+        return executor;
+    }
+
+    /// Appends a marker, at once or before the next write. Returns false if it cannot.
+    boolean appendMarker(byte[] marker) {
+        if (executor != null || !parts.machine().isBelowFloor())
+            return executor().housekeeping.appendMarker(marker);
+        context.handle(new Event.Propose(List.of(marker)));
+        return true;
+    }
+
+    /// Appends an entry that sets the clocks, and removes these rows if they have expired. Returns
+    /// false if it cannot at this moment.
+    boolean appendRemoval(Stamp stamp, List<Bytes> rowKeys) {
+        return !parts.machine().isBelowFloor()
+                && executor().housekeeping.appendRemoval(stamp, rowKeys);
     }
 
     @Override
     public Execution execution() {
-        return maker instanceof WriteExecutor executor ? executor : Execution.NONE;
+        return executor == null ? Execution.NONE : executor;
     }
 
     @Override
@@ -112,9 +124,9 @@ final class LeaderWrites implements WriteRole {
     public void dispatch(Raft raft) {
         // A leader with suspect data is about to hand over to another node.
         if (!context.tablesAreTrusted()) return;
-        // Until a new cluster has its rules, it would refuse scripts and users as too new.
+        // Below the floor, the leader appends only the marker that raises the version.
         if (!term.isUpgradeUrgent()) term.change(raft, stopScripts(inbox.takeChanges()));
-        if (maker instanceof WriteExecutor executor && executor.state().isBusy()) {
+        if (executor != null && executor.state().isBusy()) {
             executor.proceed();
         } else if (!inbox.isEmpty() && raft.acceptsProposals()) {
             appendBatch();
@@ -124,9 +136,8 @@ final class LeaderWrites implements WriteRole {
     private void appendBatch() {
         boolean hasRoom = context.logHasRoom() && storage.hasRoom();
         if (!hasRoom && parts.cluster().expectsSuccessor(raft)) return;
-        var reserve = hasRoom ? null : new ReservedSpace(context);
-        if (reserve != null) {
-            reserve.filter(inbox, write -> maker instanceof WriteExecutor executor
+        if (!hasRoom) {
+ new ReservedSpace(context).filter(inbox, write -> executor != null
                     && executor.space.jobs.mayConcern(write));
         }
         if (storage.isCongested()) {
@@ -137,7 +148,7 @@ final class LeaderWrites implements WriteRole {
         } else if (term.acceptsWrites(raft) && !term.pausesForLearner() && !pace.isFilling(raft)
                 && stages.appended.work() < Limits.APPENDED_WORK_BYTES) {
             boolean onlyForwarded = parts.order().holdsBack(raft.term());
-            if (entryMaker().appendWrites(onlyForwarded, reserve)) pace.appended();
+            if (executor().appendWrites(onlyForwarded)) pace.appended();
         }
     }
 
@@ -148,7 +159,7 @@ final class LeaderWrites implements WriteRole {
         var others = new ArrayList<PendingWrite>();
         for (var write : changes) {
             if (write.command.change instanceof Command.StopProgram) {
-                boolean hasStopped = maker instanceof WriteExecutor executor
+                boolean hasStopped = executor != null
                         && executor.stopScript();
                 write.answer(new Outcome.Applied(
                         hasStopped ? Result.Done.DONE : Result.Absent.ABSENT, storage.revision()));
@@ -164,9 +175,10 @@ final class LeaderWrites implements WriteRole {
     }
 
     void onTick() {
-        if (context.tablesAreTrusted() && entryMaker() instanceof WriteExecutor executor) {
-            leases.endOverdue();
-            executor.housekeeping.onTick();
+        if (context.tablesAreTrusted() && !parts.machine().isBelowFloor()) {
+ var housekeeping = executor().housekeeping;
+ leases.endOverdue();
+ housekeeping.onTick();
         }
     }
 

@@ -14,7 +14,6 @@ import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.Write;
 import org.bellwether.request.RequestDescription;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.Addressee;
 
 /// Checks and encodes a write with very many keys or commands in the background. For a million keys,
@@ -38,7 +37,6 @@ public final class ManyPartWrites {
     /// Whether this class takes the write. Its caller then holds back later ones, which would overtake it.
     public boolean takes(Command command, Consumer<? super Outcome> reply) {
         return RequestDescription.partCount(command) > LOOP_PARTS_MAX
-                && machine.version() >= RulesVersion.V5
                 && reply instanceof WriteCaller caller && caller.holdLaterWrites();
     }
 
@@ -58,7 +56,7 @@ public final class ManyPartWrites {
                         : new Write(command, machine.calls());
                 end(reply,
                         () -> writes.add(new PendingWrite(RequestId.Local.WRITE, write, ack,
-                                Addressee.AnyLeader.UNSENT,
+                                Addressee.Unsent.UNSENT,
                                 deadlineNanos, reply)));
             } catch (RuntimeException failed) {
                 end(reply, () -> reply.accept(new Outcome.Refused(Write.notACommand(failed))));

@@ -10,7 +10,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.Layers;
-import org.bellwether.machine.Machine;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.WriteHost;
 import org.bellwether.machine.call.CallTable;
@@ -22,7 +21,6 @@ import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.Write;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.ReadAheadView;
 import org.bellwether.storage.RowReader;
@@ -83,11 +81,7 @@ final class OffLoopWrite implements WriteHost, RowReader {
             return new Outcome.Refused(Write.notACommand(malformed));
         }
         if (!write.command.isUndecoded) return entry.apply(command);
-        int needed = RulesVersion.neededBy(command);
-        int version = thread.metadata().version();
-        var refusal = needed > version
-                ? Machine.needsNewerRules(needed, version)
-                : Write.refusalOf(command, write.ack, limits, calls);
+        var refusal = Write.refusalOf(command, write.ack, limits, calls);
         return refusal == null ? entry.apply(command) : new Outcome.Refused(refusal);
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Admits the writes of one turn while the leader has no space for more data: those that only remove, as long as they fit into
 /// the reserved part of the log.
-public final class ReservedSpace {
+final class ReservedSpace {
     static final Outcome NO_DATA = new Outcome.Refused(new Refusal.StorageFull(
             "the leader or a majority has no space for more data, on disk or in memory; deletes and reads"
                     + " still work"));
@@ -41,7 +41,7 @@ public final class ReservedSpace {
     }
 
     /// Takes the space for a write, or returns the outcome that refuses it.
-    public @Nullable Outcome admit(PendingWrite write) {
+    private @Nullable Outcome admit(PendingWrite write) {
         if (!write.command.onlyRemoves) return NO_DATA;
         // Counted as if each write became an entry of its own.
         long more = LogStore.recordBytes(

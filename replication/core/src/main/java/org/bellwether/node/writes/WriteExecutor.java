@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.function.Predicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
@@ -50,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 /// A write runs on the loop. If it is too *slow* for that, it starts again as an [OffLoopWrite]. If
 /// its mutations are too *large* for an entry, they become a [PiecedEntry]. Later writes wait
 /// meanwhile, but heartbeats and reads go on. [ExecutorState] has the transitions.
-final class WriteExecutor implements EntryMaker, Execution {
+final class WriteExecutor implements Execution {
     private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
     /// Decoding a larger command takes too long for the loop.
     static final int LOOP_COMMAND_BYTES_MAX = 2 * 1024 * 1024;
@@ -146,9 +145,11 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     // Writes on the loop.
 
-    /// Executes waiting writes for one entry. [SpaceCheck] measures each, so the reserve is unused.
-    @Override
-    public boolean appendWrites(boolean onlyForwarded, @Nullable ReservedSpace reserve) {
+    /// Executes waiting writes for one entry, as many as suit one turn of the loop.
+    ///
+    /// @param onlyForwarded whether the writes of this node's own clients must wait
+    /// @return whether it has begun a batch
+    boolean appendWrites(boolean onlyForwarded) {
         // The replies of this turn count for the back-pressure too.
         stages.replies.send();
         if (context.awaitsReplies() || awaitsEarlierWrites() || nextTurn.isPending()) return false;
@@ -377,16 +378,6 @@ final class WriteExecutor implements EntryMaker, Execution {
         log.append(raft, MutationPayload.whole(finished.stamp(), finished.mutations(),
                 receipts.encode(executed, finished.bytes(), space.hasRoom())),
                 finished.layer());
-    }
-
-    @Override
-    public boolean appendRemoval(Stamp stamp, List<Bytes> rowKeys) {
-        return housekeeping.appendRemoval(stamp, rowKeys);
-    }
-
-    @Override
-    public boolean appendMarker(byte[] marker) {
-        return housekeeping.appendMarker(marker);
     }
 
     @Override

@@ -18,17 +18,12 @@ public class WriteOrder {
     /// The latest term whose leader refused a write because it no longer led.
     private long endedTerm;
 
-    /// Returns the addressee of writes to the leader of this term. Hook for a planted bug.
-    public Addressee addressee(long leaderTerm) {
-        return Addressee.leaderOf(leaderTerm);
-    }
-
     /// Whether writes must wait that would be appended in this term. Hook for a planted bug.
     public boolean holdsBack(long next) {
         return next <= endedTerm || unanswered > 0 && next != term;
     }
 
-    /// Like [#addressee], for the pop of a blocking call. Hook for a planted bug.
+    /// Returns the addressee of the pop of a blocking call. Hook for a planted bug.
     public Addressee addresseeOfPop(long leaderTerm) {
         return Addressee.leaderOf(leaderTerm);
     }

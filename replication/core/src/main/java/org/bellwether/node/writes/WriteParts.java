@@ -25,7 +25,7 @@ import org.bellwether.transport.Transport;
 public record WriteParts(NodeSettings settings, Platform platform, LocalState state,
         Transport transport, WriteOrder order, NodeContext context, EventLog events,
         ClusterMonitor cluster, Slicing slicing, LeaderReads reads, WriteSafeguards safeguards,
-        SentRequests sent, UnknownOutcomes unknown, LegacyWrites legacy, Eviction eviction,
+        SentRequests sent, UnknownOutcomes unknown, Eviction eviction,
         QueueMonitor queues, Supplier<WaitingCalls> waits, Runnable onWorkerRefused) {
     Limits limits() {
         return settings.limits();

@@ -5,7 +5,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.leases.LeaseSafeguards;
-import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
@@ -25,12 +24,6 @@ public class WriteSafeguards extends LeaseSafeguards {
     /// refusal shows the layers too.
     public boolean awaitsCommit(Outcome outcome) {
         return true;
-    }
-
-    /// Whether this write must stay out of the entries of version 4, which have no receipts. A
-    /// replica that asks for one has applied the upgrade, and the leader is about to.
-    public boolean awaitsUpgrade(RequestId write) {
-        return write.wantsReceipt();
     }
 
     /// Whether an entry has receipts for the earlier writes that have changed nothing too.

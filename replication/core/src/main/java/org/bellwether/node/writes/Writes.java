@@ -1,5 +1,7 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.api.Bytes;
+import org.bellwether.storage.Stamp;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -12,7 +14,6 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
-import org.bellwether.api.Sequence;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
@@ -31,7 +32,6 @@ import org.bellwether.node.requests.Write;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.Addressee;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Forward;
@@ -132,7 +132,7 @@ public final class Writes {
 
     /// Adds a write of a client of this node.
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
-        add(RequestId.Local.WRITE, Addressee.AnyLeader.UNSENT, command, ack, deadlineNanos, reply);
+        add(RequestId.Local.WRITE, Addressee.Unsent.UNSENT, command, ack, deadlineNanos, reply);
     }
 
     /// Adds the pop of a blocking call, which this node performs in this term or never.
@@ -142,7 +142,7 @@ public final class Writes {
     }
 
     /// Adds a write that this node needs for itself, and runs `answered` after any outcome.
-    void addOwn(Command command, Duration timeout, Runnable answered) {
+    public void addOwn(Command command, Duration timeout, Runnable answered) {
         add(command, Ack.QUORUM, deadlines.nanosAfter(timeout), _ -> answered.run());
     }
 
@@ -150,7 +150,7 @@ public final class Writes {
             long deadlineNanos, Consumer<? super Outcome> reply) {
         Write write;
         try {
-            write = new Write(parts.legacy().inCurrentRules(command, machine), machine.calls());
+            write = new Write(command, machine.calls());
         } catch (IllegalArgumentException malformed) {
             reply.accept(new Outcome.Refused(Write.notACommand(malformed)));
             return;
@@ -180,12 +180,7 @@ public final class Writes {
     }
 
     private void addForwarded(NodeId from, Forward forward, IntPredicate isWanted) {
-        // Before cluster version 8, a forward does not say which callers are patient. Its sender
-        // enforces their timeouts, but `Ack.ALL` needs the reply that is sent at the deadline.
-        boolean mayBePatient = forward.wantsReceipts() && forward.callers().isEmpty()
-                && forward.ack() != Ack.ALL;
-        int millisMax = parts.limits().timeoutMillisMax();
-        int millis = mayBePatient ? millisMax : Math.clamp(forward.timeoutMillis(), 0, millisMax);
+        int millis = Math.clamp(forward.timeoutMillis(), 0, parts.limits().timeoutMillisMax());
         long deadline = parts.loop().nanoTime() + Duration.ofMillis(millis).toNanos();
         boolean isOutdated = isOutdated(forward);
         role.execution().onForward(from, forward);
@@ -233,17 +228,9 @@ public final class Writes {
         return null;
     }
 
-    boolean allowsUploads() {
-        return parts.legacy().allowsUploads(machine);
-    }
-
     /// Returns null if the command is valid.
     @Nullable
     public Refusal refusal(Command command, Ack ack) {
-        // Nodes of earlier releases can read neither the command nor its receipt.
-        if (command instanceof Sequence && machine.version() < RulesVersion.V8
-                && !context.lacksTables())
-            return Machine.needsNewerRules(RulesVersion.V8, machine.version());
         var refusal = context.writeLimits().check(command);
         return refusal == null ? ack.check(command) : refusal;
     }
@@ -298,10 +285,14 @@ public final class Writes {
         return role.execution().inspect(database);
     }
 
-    /// Returns the maker of this node's entries. The node must lead.
-    public EntryMaker entryMaker() {
-        if (role instanceof LeaderWrites leader) return leader.entryMaker();
-        throw new IllegalStateException("only a leader makes entries");
+    /// See [LeaderWrites#appendMarker].
+    public boolean appendMarker(byte[] marker) {
+        return role instanceof LeaderWrites leader && leader.appendMarker(marker);
+    }
+
+    /// See [LeaderWrites#appendRemoval].
+    public boolean appendRemoval(Stamp stamp, List<Bytes> rowKeys) {
+        return role instanceof LeaderWrites leader && leader.appendRemoval(stamp, rowKeys);
     }
 
     /// Called before this leader hands leadership over.
@@ -437,7 +428,7 @@ public final class Writes {
         role.execution().expire(now);
         stages.appended.expire(now);
         stages.unchanged.expire(now);
-        if (machine.version() >= RulesVersion.V8) sent.withdrawOverdue(now, context::send);
+        sent.withdrawOverdue(now, context::send);
         sent.expireForwards(now);
     }
 
@@ -445,7 +436,7 @@ public final class Writes {
         role.execution().onHeartbeat();
         late.onHeartbeat();
         sent.requestFence(raft.term(), context::send);
-        if (machine.version() >= RulesVersion.V8) sent.withdrawCancelled(context::send);
+        sent.withdrawCancelled(context::send);
         giveUpFormerLeaders(raft);
         repair.onHeartbeat(raft);
     }

@@ -127,6 +127,11 @@ public class PartContext implements NodeContext {
     }
 
     @Override
+    public final boolean isUnderstoodBy(NodeId peer) {
+        return true;
+    }
+
+    @Override
     public final void fail(Throwable why) {
         throw new AssertionError(why);
     }

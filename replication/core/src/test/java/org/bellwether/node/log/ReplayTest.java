@@ -19,7 +19,6 @@ import org.bellwether.api.Condition;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.disk.FolderDisk;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.Recovered;
@@ -91,7 +90,7 @@ class ReplayTest {
     }
 
     private static Machine machineOn(Storage tables) {
-        return new Machine(tables, NoCalls.TABLE, LegacyRules.ALL);
+        return new Machine(tables, NoCalls.TABLE);
     }
 
     @AfterEach

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 /// Tests which queues a leader keeps, on a clock that the test sets.
 class QueueTableTest {
     private final QueueTable table = new QueueTable(
-            () -> new RedeliveryScope(false, false, List.of(Bytes.utf8("covered")), List.of()),
-            () -> true);
+            () -> new RedeliveryScope(false, false, List.of(Bytes.utf8("covered")), List.of()));
 
     private static Location key(String name) {
         return new Location(0, Bytes.utf8(name));
@@ -85,7 +84,7 @@ class QueueTableTest {
         table.onPoll(new Poll(key("priority"), ValueType.ZSET, Poll.Form.POP, false), true);
         table.onPoll(new Poll(key("schedule"), ValueType.ZSET, Poll.Form.DUE_SCORES, false), true);
         surveyAt(Duration.ofMinutes(2));
-        var next = new QueueTable(() -> RedeliveryScope.NONE, () -> true);
+        var next = new QueueTable(() -> RedeliveryScope.NONE);
         for (var queue : table.all()) {
             table.onTake(new Take(queue.key, ValueType.ZSET, 1, Take.Fate.UNKEPT, false), true);
             next.inherit(queue.key, QueueNote.decode(queue.note().encode()));

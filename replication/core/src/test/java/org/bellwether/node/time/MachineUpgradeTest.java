@@ -1,5 +1,8 @@
 package org.bellwether.node.time;
 
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.bellwether.api.NoteEdit;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -236,6 +239,60 @@ public class MachineUpgradeTest {
             for (var node : List.copyOf(cluster.nodes()))
                 restart(cluster, node);
             awaitVersion(cluster, RulesVersion.NEWEST + 1);
+        }
+    }
+
+    @Test
+    void electionsAndRestartsDoNotMoveTheFinalization() throws Exception {
+        try (var cluster = new LocalCluster(folder, 3)) {
+            announceNextVersion(cluster);
+            var announced = announcement(cluster.leader());
+            for (int i = 0; i < 3; i++) {
+                restart(cluster, cluster.leader());
+                awaitNodesWithFinalizationTime(cluster, 3);
+            }
+            var renewed = announcement(cluster.leader());
+            assertTrue(renewed.term() > announced.term());
+            assertEquals(announced.sinceMillis(), renewed.sinceMillis());
+        }
+    }
+
+    private static UpgradeAnnouncement announcement(RunningNode node) {
+        return CompletableFuture.supplyAsync(
+                () -> Objects.requireNonNull(UpgradeAnnouncement.in(node.machine)), node.loop).join();
+    }
+
+    @Test
+    void learnerThatIsDownDoesNotDelayTheFinalization() throws Exception {
+        var maintenance = MaintenanceConfig.DEFAULT.withUpgradeAfter(Duration.ofMillis(300));
+        try (var cluster = new LocalCluster(folder, 3, LocalCluster.STEADY, maintenance)) {
+            put(cluster.leader(), 0);
+            cluster.join(cluster.leader(), "n4").stop();
+            cluster.machineVersion = RulesVersion.NEWEST + 1;
+            for (var node : cluster.nodes())
+                restart(cluster, node);
+
+            awaitVersion(cluster, RulesVersion.NEWEST + 1);
+            assertEquals(4, cluster.leader().store.cluster().join().members().size());
+        }
+    }
+
+    /// Release 0.6.0 leaves the note as it is.
+    @Test
+    void termWithoutARenewalVoidsTheAnnouncement() throws Exception {
+        try (var cluster = new LocalCluster(folder, 1)) {
+            announceNextVersion(cluster);
+            restart(cluster, cluster.leader());
+            awaitNodesWithFinalizationTime(cluster, 1);
+            var valid = announcement(cluster.leader());
+            var due = new UpgradeAnnouncement(valid.version(), valid.term() - 2, 1);
+            assertInstanceOf(Outcome.Applied.class, cluster.leader().store
+                    .write(new NoteEdit(UpgradeAnnouncement.NOTE, valid.text(), due.text()), TIMEOUT)
+                    .join());
+
+            awaitNodesWithFinalizationTime(cluster, 1);
+            assertTrue(announcement(cluster.leader()).sinceMillis() >= valid.sinceMillis());
+            assertEquals(RulesVersion.NEWEST, cluster.leader().metadata().version());
         }
     }
 

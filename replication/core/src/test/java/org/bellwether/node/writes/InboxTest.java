@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 class InboxTest {
-    private static PendingWrite write(int hops) {
+    private static PendingWrite write(Addressee addressee) {
         var put = new Command.Put(Bytes.utf8("key"), Bytes.EMPTY);
         return new PendingWrite(RequestId.Local.WRITE, new Write(put, NoCalls.TABLE), Ack.QUORUM,
-                new Addressee.AnyLeader(hops), 0, _ -> {
+                addressee, 0, _ -> {
                 });
     }
 
@@ -28,7 +28,9 @@ class InboxTest {
     @Test
     void repeatedWritesReturnToTheirPlaces_inWhateverOrderTheyComeBack() {
         var inbox = new Inbox(Limits.DEFAULT, new InvariantChecks(true, Assertions::fail));
-        var writes = List.of(write(0), write(0), write(0), write(1), write(0));
+        var own = Addressee.Unsent.UNSENT;
+ var writes = List.of(write(own), write(own), write(own), write(Addressee.leaderOf(1)),
+ write(own));
         writes.forEach(inbox::add);
         assertEquals(writes.subList(0, 4), inbox.take(4, Long.MAX_VALUE));
         inbox.repeat(writes.get(2));

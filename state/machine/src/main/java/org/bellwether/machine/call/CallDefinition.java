@@ -2,12 +2,10 @@ package org.bellwether.machine.call;
 
 import org.bellwether.api.RedisSignature;
 import org.bellwether.api.Result;
-import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.CommandScope;
-import org.jspecify.annotations.Nullable;
 
 /// A command that the state machine performs from its arguments. All methods are pure.
 public interface CallDefinition extends RedisSignature {
@@ -16,9 +14,6 @@ public interface CallDefinition extends RedisSignature {
     ///
     /// @throws RefusalException then none of the changes count
     Result perform(StoreCall call, CommandScope scope);
-
-    /// Returns what the leader needs to estimate the work before it appends the call.
-    CallCost cost(StoreCall call);
 
     /// Whether the command is refused while the data exceeds `maxmemory`.
     default boolean isLimitedByMaxmemory() {
@@ -31,9 +26,4 @@ public interface CallDefinition extends RedisSignature {
 
     /// Returns the type whose elements the command [waits][#waitForm] for.
     ValueType awaitedType();
-
-    /// Returns the typed command or read that replaces the call under rules without collections and
-    /// databases; null if there is none.
-    @Nullable
-    Step beforeCollections(StoreCall call);
 }

@@ -96,7 +96,7 @@ public final class CallRunner {
         return steps;
     }
 
-    public Outcome read(Keyspace keyspace, int database, Read.AnyQuery query) {
+    public Outcome read(Keyspace keyspace, int database, Read.DefinedQuery query) {
         var call = query.storeCall();
         long nowMillis = Math.max(query.nowMillis(), keyspace.now().clockMillis());
         var scope = new CommandScope(keyspace, setting(database, nowMillis, query.seed(),

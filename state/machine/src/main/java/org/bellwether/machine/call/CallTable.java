@@ -60,7 +60,6 @@ public interface CallTable {
         if (given.writes() != defined.writes() || given.waitForm() != defined.waitForm()
                 || given.onlyRemoves() != defined.onlyRemoves()
                 || given.takesPayload() != defined.takesPayload()
-                || call.firstVersion() != resolved.firstVersion()
                 || !new HashSet<>(call.keys()).equals(new HashSet<>(resolved.keys())))
             throw new IllegalArgumentException("this is not the signature of " + given.name());
         return defined;

@@ -7,7 +7,6 @@ import org.bellwether.api.RedisSignature;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.WaitForm;
 import org.bellwether.fields.PopId;
-import org.bellwether.request.RulesVersion;
 
 /// The signature of a pop that keeps its elements for redelivery. As a part of the call, the ID
 /// passes through forwards and the queues of blocking calls.
@@ -15,11 +14,6 @@ public record KeepingPop(RedisSignature pop, PopId popId) implements RedisSignat
     public static StoreCall of(StoreCall call, PopId id) {
         return new StoreCall(new KeepingPop(call.signature(), id), call.arguments(),
                 call.isResp3());
-    }
-
-    @Override
-    public int firstVersion(List<Bytes> arguments) {
-        return RulesVersion.V6;
     }
 
     @Override

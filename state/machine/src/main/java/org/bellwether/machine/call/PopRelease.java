@@ -7,7 +7,6 @@ import org.bellwether.api.Command;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.WaitForm;
 import org.bellwether.fields.FieldReader;
@@ -16,7 +15,6 @@ import org.bellwether.fields.PopId;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.scope.RefusalException;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The calls with which nodes end kept pops. No front end offers them. They skip a pop that is not
@@ -99,22 +97,7 @@ public enum PopRelease implements CallDefinition {
     }
 
     @Override
-    public int firstVersion(List<Bytes> arguments) {
-        return this == CONFIRM_POPS || this == RETURN_POPS ? RulesVersion.V6 : RulesVersion.V8;
-    }
-
-    @Override
-    public CallCost cost(StoreCall call) {
-        return new CallCost(false, false, Growth.NONE);
-    }
-
-    @Override
     public ValueType awaitedType() {
         return ValueType.LIST;
-    }
-
-    @Override
-    public @Nullable Step beforeCollections(StoreCall call) {
-        return null;
     }
 }

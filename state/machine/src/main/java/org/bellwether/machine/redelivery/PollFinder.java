@@ -15,7 +15,6 @@ import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.Poll;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
 
 /// Finds the [Poll]s among the steps of one write.
@@ -28,11 +27,9 @@ public final class PollFinder {
     private final List<Poll> polls = new ArrayList<>();
     private final long nowSeconds;
     private final CallTable calls;
-    private final boolean keepsRqMove;
 
-    public PollFinder(Stamp now, CallTable calls, int rulesVersion) {
+    public PollFinder(Stamp now, CallTable calls) {
         this.calls = calls;
-        this.keepsRqMove = rulesVersion >= RulesVersion.V9;
         this.nowSeconds = now.clockMillis() / 1000;
     }
 
@@ -65,7 +62,7 @@ public final class PollFinder {
             case LIST_MOVE -> {
                 if (LibraryQueue.isRqMove(role, arguments))
                     add(new Poll(firstKey(database, call), ValueType.LIST, Poll.Form.POP,
-                            keepsRqMove));
+                            true));
                 else if (!arguments.get(0).equals(arguments.get(1)))
                     add(new Poll(firstKey(database, call), ValueType.LIST, Poll.Form.MOVE, false));
             }

@@ -31,7 +31,6 @@ import org.bellwether.machine.scope.Take;
 import org.bellwether.machine.scope.TakeListener;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.request.RequestPart;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the commands of one write, finds what they take from queues, and keeps the elements
@@ -101,7 +100,7 @@ public final class WriteTakes implements TakeListener {
     /// Whether a command that is a whole write can take elements, or cancel kept ones.
     public static boolean mayTake(Command command, CallRunner calls) {
         if (command instanceof Command.InDatabase it) return mayTake(it.command(), calls);
-        if (!(command instanceof Command.AnyCall any)) return false;
+        if (!(command instanceof Command.DefinedCall any)) return false;
         var role = calls.roleOf(any.storeCall());
         return role.isAddition()
                 ? HueyTasks.isQueue(any.storeCall().arguments().getFirst())
@@ -244,7 +243,7 @@ public final class WriteTakes implements TakeListener {
                     signs.inspectsSteps() && isList,
                     rank -> removed.contentAt(tree.at(first + rank), isList));
         }
-        if (isRqMove && keyspace.rulesVersion() >= RulesVersion.V9)
+        if (isRqMove)
             removed.copy(key, Origin.MOVED, tree, first, to);
         // A single pop of a list keeps its elements itself, without a copy in the log.
         if (hasRecord || role.isMove() || isSingle && (isList || !mayKeep(key, queue.form)))
@@ -341,7 +340,6 @@ public final class WriteTakes implements TakeListener {
     }
 
     private boolean mayKeep(Location key, PopForm form) {
-        return keyspace.rulesVersion() >= RulesVersion.V7
-                && keyspace.catalog().queues().covers(key.key(), form);
+        return keyspace.catalog().queues().covers(key.key(), form);
     }
 }

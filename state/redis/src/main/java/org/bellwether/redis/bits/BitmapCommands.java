@@ -18,7 +18,6 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
-import org.bellwether.machine.call.Growth;
 import org.bellwether.machine.rows.StringPieces;
 import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.machine.scope.StringValue;
@@ -26,7 +25,6 @@ import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The commands on the bits of strings. Bit 0 is the highest bit of the first byte.
@@ -57,31 +55,30 @@ public final class BitmapCommands {
     public static List<CommandDefinition> definitions() {
         return List.of(
                 BITMAP.command("setbit", 4, WRITE, DENYOOM).key(RW, ACCESS, UPDATE)
-                        .bounded().grows(BitmapCommands::growth)
-                        .handledBy(RulesVersion.V4, BitmapCommands::setBit)
+                        .handledBy(BitmapCommands::setBit)
                         .since("2.2.0", "Sets one bit, and returns its previous value."),
                 BITMAP.command("getbit", 3, READONLY, FAST).key(RO, ACCESS)
-                        .handledBy(RulesVersion.V4, BitmapCommands::getBit)
+                        .handledBy(BitmapCommands::getBit)
                         .since("2.2.0", "Returns one bit."),
                 BITMAP.command("bitop", -4, WRITE, DENYOOM).key(2, OW, UPDATE)
                         .keyRange(3, -1, RO, ACCESS).linearIn("bytes of all strings")
-                        .handledBy(RulesVersion.V4, BitmapCommands::combine)
+                        .handledBy(BitmapCommands::combine)
                         .since("2.6.0", "Combines strings bit by bit, and stores the result."),
                 BITMAP.command("bitcount", -2, READONLY).key(RO, ACCESS).linearIn("bytes")
-                        .handledBy(RulesVersion.V4, BitRanges::count)
+                        .handledBy(BitRanges::count)
                         .since("2.6.0", "Counts the bits that are 1."),
                 BITMAP.command("bitpos", -3, READONLY).key(RO, ACCESS)
                         .linearIn("bytes searched")
-                        .handledBy(RulesVersion.V4, BitRanges::position)
+                        .handledBy(BitRanges::position)
                         .since("2.8.7", "Returns the position of the first bit that is 0 or 1."),
                 BITMAP.command("bitfield", -2, WRITE, DENYOOM)
                         .key(RW, ACCESS, UPDATE, VARIABLE_FLAGS).linearIn("operations given")
-                        .keyUse(BitFields::keyUse).grows(BitmapCommands::growth)
-                        .handledBy(RulesVersion.V4, BitFields::perform)
+                        .keyUse(BitFields::keyUse)
+                        .handledBy(BitFields::perform)
                         .since("3.2.0", "Reads and changes integers at any bit position."),
                 BITMAP.command("bitfield_ro", -2, READONLY, FAST).key(RO, ACCESS)
                         .linearIn("operations given")
-                        .handledBy(RulesVersion.V4, BitFields::perform)
+                        .handledBy(BitFields::perform)
                         .since("6.0.0", "Reads integers at any bit position."));
     }
 
@@ -158,7 +155,7 @@ public final class BitmapCommands {
     private static BitSet neededSources(Invocation call, Operator operator) {
         var needed = new BitSet();
         needed.set(operator.singlesOutFirst() ? 4 : 3, call.count());
-        if (!call.isV5OrLater()) return needed;
+        if (call.isReplayOfVersion4()) return needed;
         int significant = operator == Operator.ONE ? 2 : 1;
         for (var repeats : needed.stream().boxed().collect(groupingBy(call::key)).values()) {
             repeats.stream().skip(operator == Operator.XOR ? repeats.size() % 2 : significant)
@@ -170,7 +167,7 @@ public final class BitmapCommands {
     private static Operator operator(Invocation call) {
         for (var operator : Operator.values())
             if (call.is(1, operator.name().toLowerCase(Locale.ROOT))
-                    && (operator.compareTo(Operator.NOT) <= 0 || call.isV5OrLater()))
+                    && (operator.compareTo(Operator.NOT) <= 0 || !call.isReplayOfVersion4()))
                 return operator;
         throw CommandError.syntax();
     }
@@ -226,20 +223,6 @@ public final class BitmapCommands {
             call.keys().announce(target, StagedDatabase.GENERIC_EVENT, "del");
         }
         call.reply().integer(result.length);
-    }
-
-    /// An offset follows the key of `SETBIT`, or a type such as `u8`. With `#`, it counts fields of at
-    /// most 8 bytes.
-    private static Growth growth(Arguments arguments) {
-        long length = 0;
-        for (int i = 2; i < arguments.count(); i++) {
-            if (i > 2 && !isWrittenType(arguments, i - 1)) continue;
-            var offset = arguments.raw(i);
-            boolean countsFields = offset.length > 0 && offset[0] == '#';
-            long number = leadingNumber(offset, countsFields ? 1 : 0);
-            length = Math.max(length, countsFields ? number * Long.BYTES : number / Byte.SIZE);
-        }
-        return new Growth.Extends(arguments.bytes(1), length);
     }
 
     private static boolean isWrittenType(Arguments arguments, int at) {

@@ -2,24 +2,19 @@ package org.bellwether.redis.command;
 
 import java.util.List;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.RedisSignature;
-import org.bellwether.api.Step;
 import org.bellwether.api.WaitForm;
-import org.bellwether.machine.call.CallCost;
-import org.bellwether.machine.call.Growth;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.redis.toolkit.Arguments;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Builds a [CommandDefinition]. [#since] completes it. A command runs in one of two ways:
 ///
 /// * [#plannedBy] translates it into a typed command or read, which HTTP and Java use too.
-/// * [#handledBy] puts its name and arguments into the log, and a [Handler] performs it.
+/// * [#handledBy] sends its name and arguments to the store, where a [Handler] performs it.
 public final class DefinitionBuilder extends SpecBuilder<DefinitionBuilder> {
     private final CallTraits traits = new CallTraits();
     private List<CommandDefinition> subcommands = List.of();
@@ -53,25 +48,8 @@ public final class DefinitionBuilder extends SpecBuilder<DefinitionBuilder> {
         return this;
     }
 
-    /// @param rulesVersion the first [RulesVersion] that knows the command. A node with an older
-    ///                     program could not apply it, so the log never contains it before
-    public DefinitionBuilder handledBy(int rulesVersion, Handler performer) {
+    public DefinitionBuilder handledBy(Handler performer) {
         handler = performer;
-        traits.firstVersion = _ -> rulesVersion;
-        return this;
-    }
-
-    /// Follows [#handledBy], for an option that only later rules know.
-    public DefinitionBuilder optionSince(int rulesVersion, Predicate<Arguments> hasOption) {
-        var without = traits.firstVersion;
-        traits.firstVersion = arguments -> Math.max(without.applyAsInt(arguments),
-                hasOption.test(arguments) ? rulesVersion : 0);
-        return this;
-    }
-
-    /// Gives the call a typed replacement under rules without collections and databases.
-    public DefinitionBuilder beforeCollections(Function<Arguments, Step> replacement) {
-        traits.beforeCollections = replacement;
         return this;
     }
 
@@ -100,33 +78,9 @@ public final class DefinitionBuilder extends SpecBuilder<DefinitionBuilder> {
         return this;
     }
 
-    /// See [CallCost#isBounded]. Without this, the leader puts fewer such calls into one entry.
-    public DefinitionBuilder bounded() {
-        traits.isBounded = _ -> true;
-        return this;
-    }
-
-    /// Like [#bounded], if the key is the only argument.
-    public DefinitionBuilder boundedWithoutCount() {
-        traits.isBounded = arguments -> arguments.count() == 2;
-        return this;
-    }
-
-    /// See [CallCost#multiplies].
-    public DefinitionBuilder multipliesIf(Predicate<Arguments> condition) {
-        traits.multiplies = condition;
-        return this;
-    }
-
     /// For a call that needs space on the disk, although it lacks [CommandFlag#DENYOOM].
     public DefinitionBuilder addsData() {
         traits.addsData = true;
-        return this;
-    }
-
-    /// For a call that stores something else than its arguments, or a result made of its other keys.
-    public DefinitionBuilder grows(Function<Arguments, Growth> growth) {
-        traits.growth = growth;
         return this;
     }
 

@@ -7,19 +7,15 @@ import org.bellwether.api.Command;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
-import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.WaitForm;
 import org.bellwether.jobs.QueueRole;
-import org.bellwether.machine.call.CallCost;
 import org.bellwether.machine.call.CallDefinition;
-import org.bellwether.machine.call.Growth;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.jspecify.annotations.Nullable;
 
 /// A command that reaches the state machine as the client has sent it, and whose reply reaches the
 /// client as its [Handler] has written it.
@@ -30,8 +26,6 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
     private final String name;
     private final boolean writes;
     private final boolean onlyRemoves;
-    /// Whether it writes some keys and only reads others.
-    private final boolean stores;
     private final boolean hasOnlyFirstKey;
 
     HandledCommand(CommandSpec spec, Handler handler, CallTraits traits) {
@@ -43,8 +37,6 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
         this.writes = spec.is(CommandFlag.WRITE);
         this.onlyRemoves = writes && !addsData()
                 && keys.stream().noneMatch(key -> key.flags().contains(KeyFlag.INSERT));
-        this.stores = writes && keys.stream().anyMatch(KeySpec::isReadOnly)
-                && !keys.stream().allMatch(KeySpec::isReadOnly);
         this.hasOnlyFirstKey = keys.size() == 1 && keys.getFirst().isFixed()
                 && keys.getFirst().first() == 1 && keys.getFirst().last() == 0;
     }
@@ -113,11 +105,6 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
     }
 
     @Override
-    public int firstVersion(List<Bytes> arguments) {
-        return traits.firstVersion.applyAsInt(named(arguments));
-    }
-
-    @Override
     public List<Bytes> keys(List<Bytes> arguments) {
         return hasOnlyFirstKey ? List.of(arguments.getFirst()) : spec.keysIn(named(arguments));
     }
@@ -146,21 +133,6 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
     }
 
     @Override
-    public CallCost cost(StoreCall call) {
-        var arguments = named(call.arguments());
-        return new CallCost(traits.isBounded.test(arguments), traits.multiplies.test(arguments),
-                growth(arguments));
-    }
-
-    private Growth growth(CallArguments arguments) {
-        if (traits.growth != null) return traits.growth.apply(arguments);
-        if (stores) return Growth.ofResult(keyUse(arguments.allBytes()));
-        return addsData()
-                ? new Growth.Adds(keys(arguments.allBytes()), arguments.bytesAfterName())
-                : Growth.NONE;
-    }
-
-    @Override
     public QueueRole queueRole() {
         return spec.queueRole();
     }
@@ -168,12 +140,6 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
     @Override
     public ValueType awaitedType() {
         return traits.awaitedType;
-    }
-
-    @Override
-    public @Nullable Step beforeCollections(StoreCall call) {
-        var replacement = traits.beforeCollections;
-        return replacement == null ? null : replacement.apply(named(call.arguments()));
     }
 
     private CallArguments named(List<Bytes> arguments) {

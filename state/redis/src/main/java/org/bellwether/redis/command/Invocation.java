@@ -51,15 +51,15 @@ public final class Invocation extends CommandScope implements Arguments {
         return arguments.raw(index);
     }
 
-    /// Whether the rules are those of version 5 or later. Under version 4 each node performs the
-    /// call, so it must do exactly what it did in that release, even in a read.
-    public boolean isV5OrLater() {
-        return rulesVersion() >= RulesVersion.V5;
+    /// Whether the call is replayed from a log of version 4, where each node performed it. It must
+    /// then do exactly what it did in that release, even in a read.
+    public boolean isReplayOfVersion4() {
+        return rulesVersion() < RulesVersion.V5;
     }
 
     /// Like [#is], for an option that version 4 of the rules does not know.
     public boolean isOptionSinceV5(int index, String word) {
-        return is(index, word) && isV5OrLater();
+        return is(index, word) && !isReplayOfVersion4();
     }
 
     /// Returns an argument that names a key.
@@ -71,9 +71,9 @@ public final class Invocation extends CommandScope implements Arguments {
     ///
     /// @throws RefusalException if no argument could be this long
     public void checkElement(byte[] element) {
-        var tooLong = isV5OrLater()
-                ? Limits.checkString(element.length)
-                : limits().checkValue(element.length);
+        var tooLong = isReplayOfVersion4()
+                ? limits().checkValue(element.length)
+                : Limits.checkString(element.length);
         if (tooLong != null) throw new RefusalException(tooLong);
     }
 

@@ -34,14 +34,9 @@ public interface PlanContext {
         return false;
     }
 
-    /// Whether the cluster knows [Read.Inspect] and [Condition.Vacant].
-    default boolean canInspect() {
-        return false;
-    }
-
     /// Returns the read for a command that needs a key's type, length or times, but not its value.
     default Read.Plain describe(Bytes key) {
-        return canInspect() ? new Read.Inspect(key) : new Read.Describe(key);
+        return new Read.Inspect(key);
     }
 
     /// Like [#describe], for a command that shows the size of a collection.
@@ -51,7 +46,7 @@ public interface PlanContext {
 
     /// Returns the form of a condition for a command whose reply does not show the old value.
     default Condition withoutValue(Condition condition) {
-        return condition instanceof Condition.Absent && canInspect() ? Condition.VACANT : condition;
+        return condition instanceof Condition.Absent ? Condition.VACANT : condition;
     }
 
     /// Counts a use of these keys of the selected database, for eviction.

@@ -12,7 +12,6 @@ import static org.bellwether.redis.command.KeyFlag.UPDATE;
 import java.util.List;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
-import org.bellwether.machine.call.Growth;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.redis.command.AclCategory;
@@ -21,9 +20,7 @@ import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.hash.StoredHash;
 import org.bellwether.redis.rdb.RdbFormatException;
 import org.bellwether.redis.rdb.RdbReader;
-import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 
 /// The commands on Redis's format for single values: `DUMP` and `RESTORE`.
 public final class DumpCommands {
@@ -35,12 +32,11 @@ public final class DumpCommands {
         return List.of(
                 KEY.command("dump", 2, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output").linearIn("bytes")
-                        .handledBy(RulesVersion.V4, DumpCommands::dump)
+                        .handledBy(DumpCommands::dump)
                         .since("2.6.0", "Returns a value in the format that RESTORE takes."),
                 KEY.command("restore", -4, WRITE, DENYOOM).in(AclCategory.DANGEROUS)
                         .key(OW, UPDATE).linearIn("bytes").takesPayload()
-                        .grows(DumpCommands::growth)
-                        .handledBy(RulesVersion.V4, DumpCommands::restore)
+                        .handledBy(DumpCommands::restore)
                         .since("2.6.0", "Creates a key from the reply to DUMP."));
     }
 
@@ -116,10 +112,5 @@ public final class DumpCommands {
         return isDate
                 ? new Expiry.At(millis)
                 : new Expiry.In(Math.min(millis, Limits.LIFETIME_MILLIS_MAX));
-    }
-
-    /// The payload may be compressed to about a hundredth.
-    private static Growth growth(Arguments arguments) {
-        return new Growth.Creates(arguments.bytes(1), 100L * arguments.totalBytes());
     }
 }

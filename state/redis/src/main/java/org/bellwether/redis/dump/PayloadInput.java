@@ -22,7 +22,7 @@ final class PayloadInput extends ValueInput {
     PayloadInput(Invocation call, byte[] payload) {
         call.work().add(payload.length / STEP_BYTES);
         if (!RdbReader.hasValidFooter(payload,
-                call.isV5OrLater() ? RdbReader.VERSION_MAX : OLD_VERSION_MAX))
+                call.isReplayOfVersion4() ? OLD_VERSION_MAX : RdbReader.VERSION_MAX))
             throw new CommandError(RdbReader.INVALID_FOOTER);
         super(new RdbReader(payload, (length, isCompressed) -> {
             StringValue.checkLength(length);

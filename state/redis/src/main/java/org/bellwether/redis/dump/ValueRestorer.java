@@ -52,7 +52,7 @@ final class ValueRestorer {
     void restore(PayloadInput in, int version) {
         var type = DumpType.of(in.fields.readByte(), version);
         require(!type.isOfReleaseCandidate());
-        require(call.isV5OrLater() || type.code < DumpType.STREAM_4.code);
+        require(!call.isReplayOfVersion4() || type.code < DumpType.STREAM_4.code);
         new ValueReader(in, this::add).read(type);
         if (streamEnd != null) {
             storeStream(streamEnd);
@@ -104,9 +104,9 @@ final class ValueRestorer {
     /// in a payload, so they may take far more memory than it.
     private void checkSize(List<byte[]> entry) {
         long bytes = Words.bytesOf(entry);
-        int bytesMax = call.isV5OrLater()
-                ? Limits.WRITE_BYTES_MAX
-                : call.limits().batchBytesMax();
+        int bytesMax = call.isReplayOfVersion4()
+                ? call.limits().batchBytesMax()
+                : Limits.WRITE_BYTES_MAX;
         if (bytes > bytesMax)
             throw new RefusalException(new Refusal.OverLimit("entry", bytes, bytesMax, "bytes"));
         call.work().hold(ENTRY_OBJECTS, bytes + (long) Long.BYTES * entry.size());

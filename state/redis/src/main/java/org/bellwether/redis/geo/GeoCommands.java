@@ -18,7 +18,6 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.zset.Addition;
 import org.bellwether.redis.zset.ScoredMember;
 import org.bellwether.redis.zset.StoredSortedSet;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The commands on places, which are members of sorted sets.
@@ -35,50 +34,49 @@ public final class GeoCommands {
     public static List<CommandDefinition> definitions() {
         return List.of(
                 GEO.command("geoadd", -5, WRITE, DENYOOM).key(RW, UPDATE).cost(PER_MEMBER)
-                        .bounded()
-                        .handledBy(RulesVersion.V4, GeoCommands::geoadd)
+                        .handledBy(GeoCommands::geoadd)
                         .since("3.2.0", "Adds places, or moves them."),
                 GEO.command("geodist", -4, READONLY).key(RO, ACCESS)
-                        .handledBy(RulesVersion.V4, GeoCommands::geodist)
+                        .handledBy(GeoCommands::geodist)
                         .since("3.2.0", "Returns the distance between two places."),
                 GEO.command("geohash", -2, READONLY).key(RO, ACCESS)
                         .linearIn("places given")
-                        .handledBy(RulesVersion.V4, GeoCommands::geohash)
+                        .handledBy(GeoCommands::geohash)
                         .since("3.2.0", "Returns the geohashes of places."),
                 GEO.command("geopos", -2, READONLY).key(RO, ACCESS)
                         .linearIn("places given")
-                        .handledBy(RulesVersion.V4, GeoCommands::geopos)
+                        .handledBy(GeoCommands::geopos)
                         .since("3.2.0", "Returns the coordinates of places."),
                 GEO.command("georadius", -6, WRITE, DENYOOM).key(RO, ACCESS)
                         .keyAfter("STORE", 6, OW, UPDATE).keyAfter("STOREDIST", 6, OW, UPDATE)
                         .cost(AREA)
                         .deprecated("6.2.0",
                                 "`GEOSEARCH` and `GEOSEARCHSTORE` with the `BYRADIUS` argument")
-                        .handledBy(RulesVersion.V4, PlaceSearch::georadius)
+                        .handledBy(PlaceSearch::georadius)
                         .since("3.2.0", "Returns or stores the places near a point."),
                 GEO.command("georadius_ro", -6, READONLY).key(RO, ACCESS).cost(AREA)
                         .deprecated("6.2.0", "`GEOSEARCH` with the `BYRADIUS` argument")
-                        .handledBy(RulesVersion.V4, PlaceSearch::georadius)
+                        .handledBy(PlaceSearch::georadius)
                         .since("3.2.10", "Returns the places near a point."),
                 GEO.command("georadiusbymember", -5, WRITE, DENYOOM).key(RO, ACCESS)
                         .keyAfter("STORE", 5, OW, UPDATE).keyAfter("STOREDIST", 5, OW, UPDATE)
                         .cost(AREA)
                         .deprecated("6.2.0",
                                 "`GEOSEARCH` and `GEOSEARCHSTORE` with the `BYRADIUS` and `FROMMEMBER` arguments")
-                        .handledBy(RulesVersion.V4, PlaceSearch::georadiusbymember)
+                        .handledBy(PlaceSearch::georadiusbymember)
                         .since("3.2.0", "Returns or stores the places near another place."),
                 GEO.command("georadiusbymember_ro", -5, READONLY).key(RO, ACCESS)
                         .cost(AREA)
                         .deprecated("6.2.0",
                                 "`GEOSEARCH` with the `BYRADIUS` and `FROMMEMBER` arguments")
-                        .handledBy(RulesVersion.V4, PlaceSearch::georadiusbymember)
+                        .handledBy(PlaceSearch::georadiusbymember)
                         .since("3.2.10", "Returns the places near another place."),
                 GEO.command("geosearch", -7, READONLY).key(RO, ACCESS).cost(AREA)
-                        .handledBy(RulesVersion.V4, PlaceSearch::geosearch)
+                        .handledBy(PlaceSearch::geosearch)
                         .since("6.2.0", "Returns the places in a circle or a box."),
                 GEO.command("geosearchstore", -8, WRITE, DENYOOM).key(OW, UPDATE)
                         .key(2, RO, ACCESS).cost(AREA)
-                        .handledBy(RulesVersion.V4, PlaceSearch::geosearch)
+                        .handledBy(PlaceSearch::geosearch)
                         .since("6.2.0", "Stores the result of GEOSEARCH."));
     }
 

@@ -15,7 +15,6 @@ import java.util.List;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 
 /// The commands of Redis 7.4 and 8.0 that take a list of `FIELDS`. Most of them set or read when fields expire.
 public final class FieldExpiryCommands {
@@ -79,55 +78,55 @@ public final class FieldExpiryCommands {
     public static List<CommandDefinition> definitions() {
         return List.of(
                 HASH.command("hexpire", -6, WRITE, FAST).key(RW, UPDATE).addsData()
-                        .linearIn("fields given").bounded()
-                        .handledBy(RulesVersion.V4, call -> expire(call, TimeForm.EX))
+                        .linearIn("fields given")
+                        .handledBy(call -> expire(call, TimeForm.EX))
                         .since("7.4.0", "Lets fields expire after some seconds."),
                 HASH.command("hpexpire", -6, WRITE, FAST).key(RW, UPDATE).addsData()
-                        .linearIn("fields given").bounded()
-                        .handledBy(RulesVersion.V4, call -> expire(call, TimeForm.PX))
+                        .linearIn("fields given")
+                        .handledBy(call -> expire(call, TimeForm.PX))
                         .since("7.4.0", "Lets fields expire after some milliseconds."),
                 HASH.command("hexpireat", -6, WRITE, FAST).key(RW, UPDATE).addsData()
-                        .linearIn("fields given").bounded()
-                        .handledBy(RulesVersion.V4, call -> expire(call, TimeForm.EXAT))
+                        .linearIn("fields given")
+                        .handledBy(call -> expire(call, TimeForm.EXAT))
                         .since("7.4.0", "Lets fields expire at a Unix time in seconds."),
                 HASH.command("hpexpireat", -6, WRITE, FAST).key(RW, UPDATE).addsData()
-                        .linearIn("fields given").bounded()
-                        .handledBy(RulesVersion.V4, call -> expire(call, TimeForm.PXAT))
+                        .linearIn("fields given")
+                        .handledBy(call -> expire(call, TimeForm.PXAT))
                         .since("7.4.0", "Lets fields expire at a Unix time in milliseconds."),
                 HASH.command("httl", -5, READONLY, FAST).key(RO, ACCESS)
                         .linearIn("fields given")
-                        .handledBy(RulesVersion.V4, call -> readTimes(call, TimeForm.EX))
+                        .handledBy(call -> readTimes(call, TimeForm.EX))
                         .since("7.4.0", "Returns the seconds until fields expire."),
                 HASH.command("hpttl", -5, READONLY, FAST).key(RO, ACCESS)
                         .linearIn("fields given")
-                        .handledBy(RulesVersion.V4, call -> readTimes(call, TimeForm.PX))
+                        .handledBy(call -> readTimes(call, TimeForm.PX))
                         .since("7.4.0", "Returns the milliseconds until fields expire."),
                 HASH.command("hexpiretime", -5, READONLY, FAST).key(RO, ACCESS)
                         .linearIn("fields given")
-                        .handledBy(RulesVersion.V4, call -> readTimes(call, TimeForm.EXAT))
+                        .handledBy(call -> readTimes(call, TimeForm.EXAT))
                         .since("7.4.0",
                                 "Returns the Unix times in seconds at which fields expire."),
                 HASH.command("hpexpiretime", -5, READONLY, FAST).key(RO, ACCESS)
                         .linearIn("fields given")
-                        .handledBy(RulesVersion.V4, call -> readTimes(call, TimeForm.PXAT))
+                        .handledBy(call -> readTimes(call, TimeForm.PXAT))
                         .since("7.4.0",
                                 "Returns the Unix times in milliseconds at which fields expire."),
                 HASH.command("hpersist", -5, WRITE, FAST).key(RW, UPDATE)
-                        .linearIn("fields given").bounded()
-                        .handledBy(RulesVersion.V4, FieldExpiryCommands::persist)
+                        .linearIn("fields given")
+                        .handledBy(FieldExpiryCommands::persist)
                         .since("7.4.0", "Removes the expiry of fields."),
                 HASH.command("hgetdel", -5, WRITE, FAST).key(RW, ACCESS, DELETE)
-                        .linearIn("fields given").bounded()
-                        .handledBy(RulesVersion.V4, FieldExpiryCommands::getAndDelete)
+                        .linearIn("fields given")
+                        .handledBy(FieldExpiryCommands::getAndDelete)
                         .since("8.0.0", "Returns the values of fields, and deletes the fields."),
                 HASH.command("hgetex", -5, WRITE, FAST).key(RW, ACCESS, UPDATE)
-                        .linearIn("fields given").bounded()
-                        .handledBy(RulesVersion.V4, FieldExpiryCommands::getAndExpire)
+                        .linearIn("fields given")
+                        .handledBy(FieldExpiryCommands::getAndExpire)
                         .since("8.0.0",
                                 "Returns the values of fields, and can change their expiry."),
                 HASH.command("hsetex", -6, WRITE, DENYOOM, FAST).key(RW, UPDATE)
-                        .linearIn("fields given").bounded()
-                        .handledBy(RulesVersion.V4, FieldExpiryCommands::setAndExpire)
+                        .linearIn("fields given")
+                        .handledBy(FieldExpiryCommands::setAndExpire)
                         .since("8.0.0", "Sets fields together with their expiry."));
     }
 

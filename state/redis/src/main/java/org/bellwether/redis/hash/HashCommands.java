@@ -28,7 +28,6 @@ import org.bellwether.redis.command.CallReply;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The commands on hashes. [FieldExpiryCommands] has those with a list of `FIELDS`.
@@ -50,67 +49,65 @@ public final class HashCommands {
         return List.of(
                 HASH.command("hset", -4, WRITE, DENYOOM, FAST).key(RW, UPDATE)
                         .inQueues(QueueRole.ADDITION)
-                        .linearIn("fields given").bounded()
-                        .handledBy(RulesVersion.V4, call -> call.reply().integer(set(call)))
+                        .linearIn("fields given")
+                        .handledBy(call -> call.reply().integer(set(call)))
                         .since("2.0.0", "Sets fields, and counts the new ones."),
                 HASH.command("hmset", -4, WRITE, DENYOOM, FAST).key(RW, UPDATE)
                         .inQueues(QueueRole.ADDITION)
                         .linearIn("fields given")
-                        .deprecated("4.0.0", "`HSET` with multiple field-value pairs").bounded()
-                        .handledBy(RulesVersion.V4, HashCommands::setAndConfirm)
+                        .deprecated("4.0.0", "`HSET` with multiple field-value pairs")
+                        .handledBy(HashCommands::setAndConfirm)
                         .since("2.0.0", "Sets several fields."),
-                HASH.command("hsetnx", 4, WRITE, DENYOOM, FAST).key(RW, INSERT).bounded()
-                        .handledBy(RulesVersion.V4, HashCommands::setIfAbsent)
+                HASH.command("hsetnx", 4, WRITE, DENYOOM, FAST).key(RW, INSERT)
+                        .handledBy(HashCommands::setIfAbsent)
                         .since("2.0.0", "Sets a field unless it exists."),
                 HASH.command("hdel", -3, WRITE, FAST).key(RW, DELETE)
-                        .linearIn("fields given").bounded()
-                        .handledBy(RulesVersion.V4, HashCommands::delete)
+                        .linearIn("fields given")
+                        .handledBy(HashCommands::delete)
                         .since("2.0.0", "Deletes fields."),
                 HASH.command("hincrby", 4, WRITE, DENYOOM, FAST).key(RW, ACCESS, UPDATE)
-                        .bounded()
-                        .handledBy(RulesVersion.V4, HashCommands::addInteger)
+                        .handledBy(HashCommands::addInteger)
                         .since("2.0.0", "Adds an integer to the value of a field."),
                 HASH.command("hincrbyfloat", 4, WRITE, DENYOOM, FAST)
-                        .key(RW, ACCESS, UPDATE).bounded()
-                        .handledBy(RulesVersion.V4, HashCommands::addFraction)
+                        .key(RW, ACCESS, UPDATE)
+                        .handledBy(HashCommands::addFraction)
                         .since("2.6.0", "Adds a decimal number to the value of a field."),
-                HASH.command("hget", 3, READONLY, FAST).key(RO, ACCESS).bounded()
-                        .handledBy(RulesVersion.V4, call -> call.reply().bulkString(value(call)))
+                HASH.command("hget", 3, READONLY, FAST).key(RO, ACCESS)
+                        .handledBy(call -> call.reply().bulkString(value(call)))
                         .since("2.0.0", "Returns the value of a field."),
-                HASH.command("hexists", 3, READONLY, FAST).key(RO).bounded()
-                        .handledBy(RulesVersion.V4, call -> call.reply().flag(value(call) != null))
+                HASH.command("hexists", 3, READONLY, FAST).key(RO)
+                        .handledBy(call -> call.reply().flag(value(call) != null))
                         .since("2.0.0", "Tells whether a field exists."),
                 HASH.command("hstrlen", 3, READONLY, FAST).key(RO)
-                        .handledBy(RulesVersion.V4, HashCommands::valueLength)
+                        .handledBy(HashCommands::valueLength)
                         .since("3.2.0", "Returns the length of the value of a field."),
                 HASH.command("hmget", -3, READONLY, FAST).key(RO, ACCESS)
-                        .linearIn("fields given").bounded()
-                        .handledBy(RulesVersion.V4, HashCommands::getMany)
+                        .linearIn("fields given")
+                        .handledBy(HashCommands::getMany)
                         .since("2.0.0", "Returns the values of several fields."),
-                HASH.command("hlen", 2, READONLY, FAST).key(RO).bounded()
-                        .handledBy(RulesVersion.V4, call -> call.reply().integer(hash(call).size()))
+                HASH.command("hlen", 2, READONLY, FAST).key(RO)
+                        .handledBy(call -> call.reply().integer(hash(call).size()))
                         .since("2.0.0", "Counts the fields."),
                 HASH.command("hgetall", 2, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output_order").linearIn("fields")
-                        .handledBy(RulesVersion.V4, HashCommands::getAll)
+                        .handledBy(HashCommands::getAll)
                         .since("2.0.0", "Returns all fields with their values."),
                 HASH.command("hkeys", 2, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output_order").linearIn("fields")
-                        .handledBy(RulesVersion.V4, call -> list(call, HashField::name))
+                        .handledBy(call -> list(call, HashField::name))
                         .since("2.0.0", "Returns the names of all fields."),
                 HASH.command("hvals", 2, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output_order").linearIn("fields")
-                        .handledBy(RulesVersion.V4, call -> list(call, HashField::value))
+                        .handledBy(call -> list(call, HashField::value))
                         .since("2.0.0", "Returns the values of all fields."),
                 HASH.command("hrandfield", -2, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output").linearIn("fields returned")
-                        .multipliesIf(RandomChoice::repeats)
-                        .handledBy(RulesVersion.V4, HashCommands::random)
+                        .handledBy(HashCommands::random)
                         .since("6.2.0", "Returns random fields."),
                 HASH.command("hscan", -3, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output")
                         .cost("O(1) for every call, O(N) for all of N fields.")
-                        .handledBy(RulesVersion.V4, HashCommands::scan)
+                        .handledBy(HashCommands::scan)
                         .since("2.8.0", "Returns the fields in pages."));
     }
 

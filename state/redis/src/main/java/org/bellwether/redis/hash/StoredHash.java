@@ -152,7 +152,7 @@ public final class StoredHash {
         if (collection == null) return;
         long size = size();
         long stored = storedCount(collection);
-        boolean repeatsNames = call.isV5OrLater() && !choice.withValues()
+        boolean repeatsNames = !call.isReplayOfVersion4() && !choice.withValues()
                 && -choice.count() / MANY_DRAWS > size;
         if (choice.takesAll(size)) {
             forEach(action);

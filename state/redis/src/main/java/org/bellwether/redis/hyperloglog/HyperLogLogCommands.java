@@ -14,7 +14,6 @@ import java.util.List;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The commands on HyperLogLogs.
@@ -24,16 +23,16 @@ public final class HyperLogLogCommands {
     public static List<CommandDefinition> definitions() {
         return List.of(
                 HYPERLOGLOG.command("pfadd", -2, WRITE, DENYOOM, FAST).key(RW, INSERT)
-                        .linearIn("elements given").bounded()
-                        .handledBy(RulesVersion.V4, HyperLogLogCommands::add)
+                        .linearIn("elements given")
+                        .handledBy(HyperLogLogCommands::add)
                         .since("2.8.9", "Adds elements."),
                 HYPERLOGLOG.command("pfcount", -2, READONLY).keyRange(1, -1, RW, ACCESS)
                         .linearIn("keys given")
-                        .handledBy(RulesVersion.V4, HyperLogLogCommands::count)
+                        .handledBy(HyperLogLogCommands::count)
                         .since("2.8.9", "Estimates the number of different elements."),
                 HYPERLOGLOG.command("pfmerge", -2, WRITE, DENYOOM).key(RW, ACCESS, INSERT)
                         .keyRange(2, -1, RO, ACCESS).linearIn("keys given")
-                        .handledBy(RulesVersion.V4, HyperLogLogCommands::merge)
+                        .handledBy(HyperLogLogCommands::merge)
                         .since("2.8.9", "Adds the elements of other HyperLogLogs."));
     }
 

@@ -13,7 +13,6 @@ import org.bellwether.api.Command;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.Read;
 import org.bellwether.api.StoreCall;
-import org.bellwether.machine.call.Growth;
 import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.redis.command.AclCategory;
@@ -27,7 +26,6 @@ import org.bellwether.redis.command.PlanContext;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormats;
-import org.bellwether.request.RulesVersion;
 
 /// The commands that involve a whole database, or two of them.
 public final class DatabaseCommands {
@@ -36,23 +34,19 @@ public final class DatabaseCommands {
     private static final Family SERVER = new Family("server", AclCategory.KEYSPACE);
     private static final CommandDefinition FLUSHDB = flush("flushdb")
             .plannedBy(DatabaseCommands::planFlushdb)
-            .handledBy(RulesVersion.V4, DatabaseCommands::flushdb)
-            .keyUse((_, none) -> none.with(KeyUse.Reach.DELETES_ALL)).bounded()
-            .optionSince(RulesVersion.V5, arguments -> arguments.count() > 1)
-            .beforeCollections(_ -> new Command.Clear())
+            .handledBy(DatabaseCommands::flushdb)
+            .keyUse((_, none) -> none.with(KeyUse.Reach.DELETES_ALL))
             .since("1.0.0", "Deletes the keys of the selected database.");
     private static final CommandDefinition MOVE = KEY.command("move", 3, WRITE, FAST)
-            .key(RW, ACCESS, UPDATE).bounded()
-            .grows(arguments -> new Growth.Renames(arguments.bytes(1), arguments.bytes(1)))
+            .key(RW, ACCESS, UPDATE)
             .plannedBy(DatabaseCommands::planMove)
-            .handledBy(RulesVersion.V4, DatabaseCommands::move)
+            .handledBy(DatabaseCommands::move)
             .since("1.0.0", "Moves a key to another database.");
     /// It deletes nothing, and a second `SWAPDB` undoes it. So it needs no `--resp-flush`.
     private static final CommandDefinition SWAPDB = SERVER.command("swapdb", 3, WRITE, FAST)
             .in(AclCategory.DANGEROUS).keyUse((_, none) -> none.with(KeyUse.Reach.WRITES_ANY))
-            .bounded().grows(_ -> new Growth.Unknown())
             .plannedBy(DatabaseCommands::planSwapdb)
-            .handledBy(RulesVersion.V4, DatabaseCommands::swapdb)
+            .handledBy(DatabaseCommands::swapdb)
             .since("4.0.0", "Exchanges the keys of two databases.");
 
     private DatabaseCommands() {}

@@ -30,7 +30,6 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The commands on whole keys, whatever their values are.
@@ -50,7 +49,7 @@ public final class KeyCommands {
 
     private static final CommandDefinition COPY = KEY.command("copy", -3, WRITE, DENYOOM)
             .key(1, RO, ACCESS).key(2, OW, UPDATE).cost("O(N) where N is the length of the value.")
-            .plannedBy(KeyCommands::copy).handledBy(RulesVersion.V4, KeyCommands::copyAnywhere)
+            .plannedBy(KeyCommands::copy).handledBy(KeyCommands::copyAnywhere)
             .since("6.2.0", "Copies the value of a key to another key.");
 
     private KeyCommands() {}

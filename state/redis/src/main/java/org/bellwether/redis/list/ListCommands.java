@@ -24,7 +24,6 @@ import org.bellwether.machine.tree.Tree;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The commands on lists.
@@ -37,10 +36,9 @@ public final class ListCommands {
         return List.of(
                 LIST.command("blmove", 6, WRITE, DENYOOM, BLOCKING)
                         .inQueues(QueueRole.LIST_MOVE)
-                        .key(RW, ACCESS, DELETE).key(2, RW, INSERT).bounded()
+                        .key(RW, ACCESS, DELETE).key(2, RW, INSERT)
                         .waits(WaitForm.MOVE, ValueType.LIST)
-                        .handledBy(RulesVersion.V4,
-                                call -> ListPops.blockingMove(call, ListEnd.parse(call, 3),
+                        .handledBy(call -> ListPops.blockingMove(call, ListEnd.parse(call, 3),
                                         ListEnd.parse(call, 4)))
                         .since("6.2.0", "Like LMOVE, but waits for an element."),
                 LIST.command("blmpop", -5, WRITE, BLOCKING)
@@ -48,114 +46,110 @@ public final class ListCommands {
                         .countedKeys(2, RW, ACCESS, DELETE)
                         .linearIn("keys given and elements returned")
                         .waits(WaitForm.MULTI_POP, ValueType.LIST)
-                        .handledBy(RulesVersion.V4, call -> ListPops.popMany(call, true))
+                        .handledBy(call -> ListPops.popMany(call, true))
                         .since("7.0.0", "Like LMPOP, but waits for an element."),
                 LIST.command("blpop", -3, WRITE, BLOCKING)
                         .inQueues(QueueRole.LIST_POP)
-                        .keyRange(1, -2, RW, ACCESS, DELETE).linearIn("keys given").bounded()
+                        .keyRange(1, -2, RW, ACCESS, DELETE).linearIn("keys given")
                         .waits(WaitForm.POP, ValueType.LIST)
-                        .handledBy(RulesVersion.V4, call -> ListPops.blockingPop(call, LEFT))
+                        .handledBy(call -> ListPops.blockingPop(call, LEFT))
                         .since("2.0.0",
                                 "Waits for an element in one of the lists, and pops it from the head."),
                 LIST.command("brpop", -3, WRITE, BLOCKING)
                         .inQueues(QueueRole.LIST_POP)
-                        .keyRange(1, -2, RW, ACCESS, DELETE).linearIn("keys given").bounded()
+                        .keyRange(1, -2, RW, ACCESS, DELETE).linearIn("keys given")
                         .waits(WaitForm.POP, ValueType.LIST)
-                        .handledBy(RulesVersion.V4, call -> ListPops.blockingPop(call, RIGHT))
+                        .handledBy(call -> ListPops.blockingPop(call, RIGHT))
                         .since("2.0.0",
                                 "Waits for an element in one of the lists, and pops it from the tail."),
                 LIST.command("brpoplpush", 4, WRITE, DENYOOM, BLOCKING)
                         .inQueues(QueueRole.LIST_MOVE)
                         .key(RW, ACCESS, DELETE).key(2, RW, INSERT)
-                        .deprecated("6.2.0", "`BLMOVE` with the `RIGHT` and `LEFT` arguments")
-                        .bounded().waits(WaitForm.MOVE, ValueType.LIST)
-                        .handledBy(RulesVersion.V4,
-                                call -> ListPops.blockingMove(call, RIGHT, LEFT))
+                        .deprecated("6.2.0", "`BLMOVE` with the `RIGHT` and `LEFT` arguments").waits(WaitForm.MOVE, ValueType.LIST)
+                        .handledBy(call -> ListPops.blockingMove(call, RIGHT, LEFT))
                         .since("2.2.0", "Like RPOPLPUSH, but waits for an element."),
                 LIST.command("lindex", 3, READONLY).key(RO, ACCESS)
                         .inQueues(QueueRole.READ)
-                        .logarithmicIn("elements").bounded()
-                        .handledBy(RulesVersion.V4, ListCommands::lindex)
+                        .logarithmicIn("elements")
+                        .handledBy(ListCommands::lindex)
                         .since("1.0.0", "Returns the element at a position."),
                 LIST.command("linsert", 5, WRITE, DENYOOM).key(RW, INSERT)
                         .inQueues(QueueRole.ADDITION)
                         .linearIn("elements before the pivot")
-                        .handledBy(RulesVersion.V4, ListSearches::linsert)
+                        .handledBy(ListSearches::linsert)
                         .since("2.2.0", "Inserts an element next to another one."),
-                LIST.command("llen", 2, READONLY, FAST).key(RO).bounded()
-                        .handledBy(RulesVersion.V4, ListCommands::llen)
+                LIST.command("llen", 2, READONLY, FAST).key(RO)
+                        .handledBy(ListCommands::llen)
                         .since("1.0.0", "Counts the elements."),
                 LIST.command("lmove", 5, WRITE, DENYOOM).key(RW, ACCESS, DELETE)
                         .inQueues(QueueRole.LIST_MOVE)
-                        .key(2, RW, INSERT).bounded()
-                        .handledBy(RulesVersion.V4,
-                                call -> ListPops.move(call, ListEnd.parse(call, 3),
+                        .key(2, RW, INSERT)
+                        .handledBy(call -> ListPops.move(call, ListEnd.parse(call, 3),
                                         ListEnd.parse(call, 4)))
                         .since("6.2.0",
                                 "Moves an element from an end of one list to an end of another."),
                 LIST.command("lmpop", -4, WRITE).countedKeys(1, RW, ACCESS, DELETE)
                         .inQueues(QueueRole.LIST_POP)
                         .linearIn("keys given and elements returned")
-                        .handledBy(RulesVersion.V4, call -> ListPops.popMany(call, false))
+                        .handledBy(call -> ListPops.popMany(call, false))
                         .since("7.0.0", "Pops elements from the first of the lists that has any."),
                 LIST.command("lpop", -2, WRITE, FAST).key(RW, ACCESS, DELETE)
                         .inQueues(QueueRole.LIST_POP)
-                        .linearIn("elements returned").boundedWithoutCount()
-                        .handledBy(RulesVersion.V4, call -> ListPops.pop(call, LEFT))
+                        .linearIn("elements returned")
+                        .handledBy(call -> ListPops.pop(call, LEFT))
                         .since("1.0.0", "Removes elements from the head, and returns them."),
                 LIST.command("lpos", -3, READONLY).key(RO, ACCESS)
                         .linearIn("elements searched")
-                        .handledBy(RulesVersion.V4, ListSearches::lpos)
+                        .handledBy(ListSearches::lpos)
                         .since("6.0.6", "Returns the positions of an element."),
                 LIST.command("lpush", -3, WRITE, DENYOOM, FAST).key(RW, INSERT)
                         .inQueues(QueueRole.LIST_PUSH)
-                        .linearIn("elements given").bounded()
-                        .handledBy(RulesVersion.V4, call -> push(call, LEFT))
+                        .linearIn("elements given")
+                        .handledBy(call -> push(call, LEFT))
                         .since("1.0.0", "Adds elements at the head."),
                 LIST.command("lpushx", -3, WRITE, DENYOOM, FAST).key(RW, INSERT)
                         .inQueues(QueueRole.LIST_PUSH)
-                        .linearIn("elements given").bounded()
-                        .handledBy(RulesVersion.V4, call -> pushIfPresent(call, LEFT))
+                        .linearIn("elements given")
+                        .handledBy(call -> pushIfPresent(call, LEFT))
                         .since("2.2.0", "Adds elements at the head if the list exists."),
                 LIST.command("lrange", 4, READONLY).key(RO, ACCESS).cost(RANGE)
                         .inQueues(QueueRole.READ)
-                        .handledBy(RulesVersion.V4, ListCommands::lrange)
+                        .handledBy(ListCommands::lrange)
                         .since("1.0.0", "Returns the elements between two positions."),
                 LIST.command("lrem", 4, WRITE).key(RW, DELETE)
                         .inQueues(QueueRole.REMOVAL)
                         .linearIn("elements searched")
-                        .handledBy(RulesVersion.V4, ListSearches::lrem)
+                        .handledBy(ListSearches::lrem)
                         .since("1.0.0", "Removes the elements that equal a value."),
                 LIST.command("lset", 4, WRITE, DENYOOM).key(RW, UPDATE)
-                        .logarithmicIn("elements").bounded()
-                        .handledBy(RulesVersion.V4, ListCommands::lset)
+                        .logarithmicIn("elements")
+                        .handledBy(ListCommands::lset)
                         .since("1.0.0", "Replaces the element at a position."),
                 LIST.command("ltrim", 4, WRITE).key(RW, DELETE)
                         .inQueues(QueueRole.REMOVAL)
-                        .linearIn("elements removed").bounded()
-                        .handledBy(RulesVersion.V4, ListCommands::ltrim)
+                        .linearIn("elements removed")
+                        .handledBy(ListCommands::ltrim)
                         .since("1.0.0", "Keeps only the elements between two positions."),
                 LIST.command("rpop", -2, WRITE, FAST).key(RW, ACCESS, DELETE)
                         .inQueues(QueueRole.LIST_POP)
-                        .linearIn("elements returned").boundedWithoutCount()
-                        .handledBy(RulesVersion.V4, call -> ListPops.pop(call, RIGHT))
+                        .linearIn("elements returned")
+                        .handledBy(call -> ListPops.pop(call, RIGHT))
                         .since("1.0.0", "Removes elements from the tail, and returns them."),
                 LIST.command("rpoplpush", 3, WRITE, DENYOOM).key(RW, ACCESS, DELETE)
                         .inQueues(QueueRole.LIST_MOVE)
                         .key(2, RW, INSERT)
                         .deprecated("6.2.0", "`LMOVE` with the `RIGHT` and `LEFT` arguments")
-                        .bounded()
-                        .handledBy(RulesVersion.V4, call -> ListPops.move(call, RIGHT, LEFT))
+                        .handledBy(call -> ListPops.move(call, RIGHT, LEFT))
                         .since("1.2.0", "Moves the tail of one list to the head of another."),
                 LIST.command("rpush", -3, WRITE, DENYOOM, FAST).key(RW, INSERT)
                         .inQueues(QueueRole.LIST_PUSH)
-                        .linearIn("elements given").bounded()
-                        .handledBy(RulesVersion.V4, call -> push(call, RIGHT))
+                        .linearIn("elements given")
+                        .handledBy(call -> push(call, RIGHT))
                         .since("1.0.0", "Adds elements at the tail."),
                 LIST.command("rpushx", -3, WRITE, DENYOOM, FAST).key(RW, INSERT)
                         .inQueues(QueueRole.LIST_PUSH)
-                        .linearIn("elements given").bounded()
-                        .handledBy(RulesVersion.V4, call -> pushIfPresent(call, RIGHT))
+                        .linearIn("elements given")
+                        .handledBy(call -> pushIfPresent(call, RIGHT))
                         .since("2.2.0", "Adds elements at the tail if the list exists."));
     }
 

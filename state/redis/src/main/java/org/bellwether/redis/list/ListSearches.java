@@ -33,7 +33,7 @@ final class ListSearches {
             };
             var search = new ValueSearch(list, call.raw(valueAt), start == ListEnd.RIGHT,
                     comparisonsMax);
-            if (call.isV5OrLater())
+            if (!call.isReplayOfVersion4())
                 search.run(collect);
             else
                 search.runWithCursor(collect);
@@ -67,9 +67,9 @@ final class ListSearches {
         }
         long wanted = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
         var start = count < 0 ? ListEnd.RIGHT : ListEnd.LEFT;
-        long removed = call.isV5OrLater()
-                ? removeWithNotes(call, list, start, wanted)
-                : searchAndRemove(call, list, start, wanted);
+        long removed = call.isReplayOfVersion4()
+                ? searchAndRemove(call, list, start, wanted)
+                : removeWithNotes(call, list, start, wanted);
         if (removed > 0) call.keys().announce(call.key(1), "lrem");
         call.reply().integer(removed);
     }

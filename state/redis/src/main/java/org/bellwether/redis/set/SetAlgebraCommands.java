@@ -20,7 +20,6 @@ import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 
 /// Intersection, union and difference of sets. Each result is a list of tree keys in their order.
 public final class SetAlgebraCommands {
@@ -35,35 +34,31 @@ public final class SetAlgebraCommands {
         return List.of(
                 SET.command("sinter", -2, READONLY).keyRange(1, -1, RO, ACCESS)
                         .tips("nondeterministic_output_order").cost(INTERSECTION)
-                        .handledBy(RulesVersion.V4,
-                                call -> reply(call, intersection(call, sets(call, 1))))
+                        .handledBy(call -> reply(call, intersection(call, sets(call, 1))))
                         .since("1.0.0", "Returns the members that all sets have."),
                 SET.command("sunion", -2, READONLY).keyRange(1, -1, RO, ACCESS)
                         .tips("nondeterministic_output_order").linearIn("members of all sets")
-                        .handledBy(RulesVersion.V4, call -> reply(call, union(call, sets(call, 1))))
+                        .handledBy(call -> reply(call, union(call, sets(call, 1))))
                         .since("1.0.0", "Returns the members that any of the sets has."),
                 SET.command("sdiff", -2, READONLY).keyRange(1, -1, RO, ACCESS)
                         .tips("nondeterministic_output_order").linearIn("members of all sets")
-                        .handledBy(RulesVersion.V4,
-                                call -> reply(call, difference(call, sets(call, 1))))
+                        .handledBy(call -> reply(call, difference(call, sets(call, 1))))
                         .since("1.0.0", "Returns the members that only the first set has."),
                 SET.command("sinterstore", -3, WRITE, DENYOOM).key(RW, UPDATE)
                         .keyRange(2, -1, RO, ACCESS).cost(INTERSECTION)
-                        .handledBy(RulesVersion.V4,
-                                call -> store(call, intersection(call, sets(call, 2)), false))
+                        .handledBy(call -> store(call, intersection(call, sets(call, 2)), false))
                         .since("1.0.0", "Stores the result of SINTER."),
                 SET.command("sunionstore", -3, WRITE, DENYOOM).key(OW, UPDATE)
                         .keyRange(2, -1, RO, ACCESS).linearIn("members of all sets")
-                        .handledBy(RulesVersion.V4,
-                                call -> store(call, union(call, sets(call, 2)), false))
+                        .handledBy(call -> store(call, union(call, sets(call, 2)), false))
                         .since("1.0.0", "Stores the result of SUNION."),
                 SET.command("sdiffstore", -3, WRITE, DENYOOM).key(OW, UPDATE)
                         .keyRange(2, -1, RO, ACCESS).linearIn("members of all sets")
-                        .handledBy(RulesVersion.V4, SetAlgebraCommands::storeDifference)
+                        .handledBy(SetAlgebraCommands::storeDifference)
                         .since("1.0.0", "Stores the result of SDIFF."),
                 SET.command("sintercard", -3, READONLY).countedKeys(1, RO, ACCESS)
                         .cost(INTERSECTION)
-                        .handledBy(RulesVersion.V4, SetAlgebraCommands::countIntersection)
+                        .handledBy(SetAlgebraCommands::countIntersection)
                         .since("7.0.0", "Counts the members that all sets have."));
     }
 

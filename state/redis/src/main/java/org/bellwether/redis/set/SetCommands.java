@@ -24,7 +24,6 @@ import org.bellwether.redis.command.CallReply;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 
 /// The commands on sets. [SetAlgebraCommands] has those that combine several sets.
 public final class SetCommands {
@@ -39,46 +38,43 @@ public final class SetCommands {
         return List.of(
                 SET.command("sadd", -3, WRITE, DENYOOM, FAST).key(RW, INSERT)
                         .inQueues(QueueRole.ADDITION)
-                        .linearIn("members given").bounded()
-                        .handledBy(RulesVersion.V4, call -> change(call, StoredSet::add, "sadd"))
+                        .linearIn("members given")
+                        .handledBy(call -> change(call, StoredSet::add, "sadd"))
                         .since("1.0.0", "Adds members."),
                 SET.command("srem", -3, WRITE, FAST).key(RW, DELETE)
-                        .linearIn("members given").bounded()
-                        .handledBy(RulesVersion.V4, call -> change(call, StoredSet::remove, "srem"))
+                        .linearIn("members given")
+                        .handledBy(call -> change(call, StoredSet::remove, "srem"))
                         .since("1.0.0", "Removes members."),
                 SET.command("smove", 4, WRITE, FAST).key(RW, ACCESS, DELETE)
-                        .key(2, RW, INSERT).bounded()
-                        .handledBy(RulesVersion.V4, SetCommands::move)
+                        .key(2, RW, INSERT)
+                        .handledBy(SetCommands::move)
                         .since("1.0.0", "Moves a member to another set."),
                 SET.command("spop", -2, WRITE, FAST).key(RW, ACCESS, DELETE)
                         .tips("nondeterministic_output").linearIn("members returned")
-                        .boundedWithoutCount()
-                        .handledBy(RulesVersion.V4, SetCommands::pop)
+                        .handledBy(SetCommands::pop)
                         .since("1.0.0", "Removes random members, and returns them."),
-                SET.command("scard", 2, READONLY, FAST).key(RO).bounded()
-                        .handledBy(RulesVersion.V4, call -> call.reply().integer(set(call).size()))
+                SET.command("scard", 2, READONLY, FAST).key(RO)
+                        .handledBy(call -> call.reply().integer(set(call).size()))
                         .since("1.0.0", "Counts the members."),
-                SET.command("sismember", 3, READONLY, FAST).key(RO).bounded()
-                        .handledBy(RulesVersion.V4,
-                                call -> call.reply().flag(set(call).contains(call.raw(2))))
+                SET.command("sismember", 3, READONLY, FAST).key(RO)
+                        .handledBy(call -> call.reply().flag(set(call).contains(call.raw(2))))
                         .since("1.0.0", "Tells whether the set has a member."),
                 SET.command("smismember", -3, READONLY, FAST).key(RO, ACCESS)
                         .linearIn("members given")
-                        .handledBy(RulesVersion.V4, SetCommands::containsEach)
+                        .handledBy(SetCommands::containsEach)
                         .since("6.2.0", "Tells for several members whether the set has them."),
                 SET.command("smembers", 2, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output_order").linearIn("members")
-                        .handledBy(RulesVersion.V4, call -> writeMembers(call.reply(), set(call)))
+                        .handledBy(call -> writeMembers(call.reply(), set(call)))
                         .since("1.0.0", "Returns all members."),
                 SET.command("srandmember", -2, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output").linearIn("members returned")
-                        .multipliesIf(RandomChoice::repeats)
-                        .handledBy(RulesVersion.V4, SetCommands::random)
+                        .handledBy(SetCommands::random)
                         .since("1.0.0", "Returns random members."),
                 SET.command("sscan", -3, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output")
                         .cost("O(1) for every call, O(N) for all of N members.")
-                        .handledBy(RulesVersion.V4, SetCommands::scan)
+                        .handledBy(SetCommands::scan)
                         .since("2.8.0", "Returns the members in pages."));
     }
 

@@ -159,7 +159,7 @@ public final class StoredSet {
 
     /// Returns a test like [#hasTreeKey], for tree keys in their order.
     Predicate<byte[]> ascendingLookup() {
-        return collection == null || !call.isV5OrLater()
+        return collection == null || call.isReplayOfVersion4()
                 ? this::hasTreeKey
                 : new AscendingLookup(collection.tree())::contains;
     }

@@ -30,7 +30,6 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.zset.RankRange;
 import org.bellwether.redis.zset.StoredSortedSet;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The commands on the order of elements: `SORT` and `SORT_RO`. An instance performs one.
@@ -41,8 +40,7 @@ public final class SortCommands {
     private static final CommandDefinition SORT_RO = SORTING.command("sort_ro", -2, READONLY)
             .key(RO, ACCESS).patternKeys(RO, ACCESS)
             .cost(SORTING_COST).keyUse(SortCommands::keyUse)
-            .multipliesIf(arguments -> arguments.contains(1, "get"))
-            .handledBy(RulesVersion.V4, call -> new SortCommands(call).perform())
+            .handledBy(call -> new SortCommands(call).perform())
             .since("7.0.0", "Returns the elements of a list or a set, sorted.");
 
     /// Equal numbers are ordered by their texts. An absent text comes first.
@@ -69,9 +67,8 @@ public final class SortCommands {
                 SORTING.command("sort", -2, WRITE, DENYOOM).key(RO, ACCESS)
                         .patternKeys(RO, ACCESS).sortTarget(OW, UPDATE).cost(SORTING_COST)
                         .keyUse(SortCommands::keyUse)
-                        .multipliesIf(arguments -> arguments.contains(1, "get"))
                         .readsIf(arguments -> !arguments.contains(2, "store"), SORT_RO.call())
-                        .handledBy(RulesVersion.V4, call -> new SortCommands(call).perform())
+                        .handledBy(call -> new SortCommands(call).perform())
                         .since("1.0.0",
                                 "Sorts the elements of a list or a set, and can store them."),
                 SORT_RO);

@@ -53,11 +53,11 @@ final class Claiming {
         for (var id : ids)
             claiming.claim(group, id, group.delivery(id));
         call.reply().insertArray(0, claiming.claimed);
-        if (!claiming.hasChanged && group.stream().isV5OrLater()) call.keepContents();
+        if (!claiming.hasChanged && !group.stream().isReplayOfVersion4()) call.keepContents();
     }
 
     private void see(ConsumerGroup group) {
-        if (group.stream().isV5OrLater()) group.see(call.raw(3), call.key(1));
+        if (!group.stream().isReplayOfVersion4()) group.see(call.raw(3), call.key(1));
     }
 
     /// Parses the options of `XCLAIM`, and returns the value of `LASTID`.
@@ -122,7 +122,7 @@ final class Claiming {
         reply.array(3);
         EntryReplies.id(call, next == null ? StreamId.MIN : next.id());
         reply.moveBack(end, 0);
-        if (!hasChanged && group.stream().isV5OrLater()) call.keepContents();
+        if (!hasChanged && !group.stream().isReplayOfVersion4()) call.keepContents();
     }
 
     /// Claims an entry if it is due, and adds it to the reply. A deleted entry stops being pending.

@@ -100,7 +100,7 @@ final class ConsumerGroup {
 
     /// Like [#setPosition], for a count that a client has given.
     void moveTo(StreamId id, long read) {
-        setPosition(id, stream.isV5OrLater() ? Math.min(read, stream.entriesAdded()) : read);
+        setPosition(id, stream.isReplayOfVersion4() ? read : Math.min(read, stream.entriesAdded()));
     }
 
     /// Moves on to the next entry.
@@ -114,16 +114,16 @@ final class ConsumerGroup {
     }
 
     private boolean skipsEntries(StreamId next) {
-        return stream.isV5OrLater()
-                ? stream.firstEntryId().isAfter(lastId) || stream.hasGapFrom(lastId)
-                : stream.hasGapFrom(next);
+        return stream.isReplayOfVersion4()
+                ? stream.hasGapFrom(next)
+                : stream.firstEntryId().isAfter(lastId) || stream.hasGapFrom(lastId);
     }
 
     /// Returns the number of entries that are not delivered yet; null if it is unknown.
     @Nullable
     Long lag() {
         if (stream.entriesAdded() == 0) return 0L;
-        if (stream.isV5OrLater()) {
+        if (!stream.isReplayOfVersion4()) {
             if (stream.length() == 0) return 0L;
             var first = stream.firstEntryId();
             if (first.isAfter(lastId) && first.isAfter(stream.maxDeletedId()))
@@ -194,7 +194,7 @@ final class ConsumerGroup {
         var consumer = new Consumer(consumerName, known == null ? stream.newNumber() : known.number,
                 stream.scope.nowMillis(), activeMillis);
         if (known == null || known.seenMillis != consumer.seenMillis
-                || stream.isV5OrLater() && known.activeMillis != activeMillis)
+                || !stream.isReplayOfVersion4() && known.activeMillis != activeMillis)
             put(element(consumer));
         if (known == null) {
             put(nameElement(consumer));
@@ -245,7 +245,7 @@ final class ConsumerGroup {
     }
 
     Element element(Consumer consumer) {
-        boolean hasOwnTime = stream.isV5OrLater() && consumer.activeMillis != consumer.seenMillis;
+        boolean hasOwnTime = !stream.isReplayOfVersion4() && consumer.activeMillis != consumer.seenMillis;
         var value = ByteBuffer.allocate((hasOwnTime ? 3 : 2) * Long.BYTES).putLong(consumer.number)
                 .putLong(consumer.seenMillis);
         if (hasOwnTime) value.putLong(consumer.activeMillis);

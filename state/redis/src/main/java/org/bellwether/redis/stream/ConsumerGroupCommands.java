@@ -12,7 +12,6 @@ import java.util.List;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 
 /// The subcommands of `XGROUP`. Their arguments begin with the subcommand, the key and the group.
 public final class ConsumerGroupCommands {
@@ -32,22 +31,22 @@ public final class ConsumerGroupCommands {
     private static List<CommandDefinition> subcommands() {
         return List.of(
                 STREAM.command("xgroup|create", -5, WRITE, DENYOOM).key(2, RW, INSERT)
-                        .handledBy(RulesVersion.V4, ConsumerGroupCommands::create)
+                        .handledBy(ConsumerGroupCommands::create)
                         .since("5.0.0", "Creates a consumer group."),
                 STREAM.command("xgroup|createconsumer", 5, WRITE, DENYOOM)
                         .key(2, RW, INSERT)
-                        .handledBy(RulesVersion.V4, ConsumerGroupCommands::createConsumer)
+                        .handledBy(ConsumerGroupCommands::createConsumer)
                         .since("6.2.0", "Adds a consumer to a group."),
                 STREAM.command("xgroup|delconsumer", 5, WRITE).key(2, RW, DELETE)
                         .linearIn("pending entries of the consumer")
-                        .handledBy(RulesVersion.V4, ConsumerGroupCommands::deleteConsumer)
+                        .handledBy(ConsumerGroupCommands::deleteConsumer)
                         .since("5.0.0", "Removes a consumer and its pending entries from a group."),
                 STREAM.command("xgroup|destroy", 4, WRITE).key(2, RW, DELETE)
                         .linearIn("pending entries and consumers of the group")
-                        .handledBy(RulesVersion.V4, ConsumerGroupCommands::destroy)
+                        .handledBy(ConsumerGroupCommands::destroy)
                         .since("5.0.0", "Deletes a consumer group."),
                 STREAM.command("xgroup|setid", -5, WRITE).key(2, RW, UPDATE)
-                        .handledBy(RulesVersion.V4, ConsumerGroupCommands::setId)
+                        .handledBy(ConsumerGroupCommands::setId)
                         .since("5.0.0", "Sets the entry after which a group continues to read."));
     }
 

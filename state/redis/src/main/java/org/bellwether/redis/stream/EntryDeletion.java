@@ -12,7 +12,6 @@ import java.util.List;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 
 /// `XDELEX` and `XACKDEL`, which delete entries with regard to the groups that use them.
 public final class EntryDeletion {
@@ -31,10 +30,10 @@ public final class EntryDeletion {
         return List.of(
                 STREAM.command("xackdel", -6, WRITE, FAST).key(RW, UPDATE, DELETE)
                         .linearIn("IDs given")
-                        .handledBy(RulesVersion.V5, call -> new EntryDeletion(call).perform(true))
+                        .handledBy(call -> new EntryDeletion(call).perform(true))
                         .since("8.2.0", "Acknowledges entries for a group, and deletes them."),
                 STREAM.command("xdelex", -5, WRITE, FAST).key(RW, DELETE).linearIn("IDs given")
-                        .handledBy(RulesVersion.V5, call -> new EntryDeletion(call).perform(false))
+                        .handledBy(call -> new EntryDeletion(call).perform(false))
                         .since("8.2.0", "Deletes entries, with a choice about their groups."));
     }
 

@@ -16,7 +16,6 @@ import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.stream.StreamKeys.Span;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The commands on a group's pending entries. Their arguments begin with the key and the group.
@@ -26,27 +25,26 @@ public final class PendingEntryCommands {
     public static List<CommandDefinition> definitions() {
         return List.of(
                 STREAM.command("xack", -4, WRITE, FAST).key(RW, UPDATE)
-                        .linearIn("IDs given").bounded()
-                        .handledBy(RulesVersion.V4, PendingEntryCommands::xack)
+                        .linearIn("IDs given")
+                        .handledBy(PendingEntryCommands::xack)
                         .since("5.0.0", "Removes entries from the pending entries of a group."),
                 STREAM.command("xautoclaim", -6, WRITE, FAST).key(RW, DELETE)
                         .tips("nondeterministic_output").linearIn("pending entries searched")
                         .keyUse((_, flagged) -> KeyUse.updating(flagged.written()))
-                        .handledBy(RulesVersion.V4, Claiming::xautoclaim)
+                        .handledBy(Claiming::xautoclaim)
                         .since("6.2.0",
                                 "Gives a consumer the pending entries that have been idle for long."),
                 STREAM.command("xclaim", -6, WRITE, FAST).key(RW, UPDATE)
-                        .tips("nondeterministic_output").linearIn("IDs given").bounded()
+                        .tips("nondeterministic_output").linearIn("IDs given")
                         .keyUse((_, flagged) -> KeyUse.updating(flagged.written()))
-                        .handledBy(RulesVersion.V4, Claiming::xclaim)
+                        .handledBy(Claiming::xclaim)
                         .since("5.0.0", "Gives a consumer the pending entries with these IDs."),
-                STREAM.command("xnack", -7, WRITE, FAST).key(RW, UPDATE).linearIn("IDs given")
-                        .bounded().handledBy(RulesVersion.V5, PendingEntryCommands::xnack)
+                STREAM.command("xnack", -7, WRITE, FAST).key(RW, UPDATE).linearIn("IDs given").handledBy(PendingEntryCommands::xnack)
                         .since("8.8.0",
                                 "Gives pending entries back, so that any consumer can claim them."),
                 STREAM.command("xpending", -3, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output").linearIn("pending entries searched")
-                        .handledBy(RulesVersion.V4, PendingEntryCommands::xpending)
+                        .handledBy(PendingEntryCommands::xpending)
                         .since("5.0.0",
                                 "Returns the entries that a group has read and not acknowledged."));
     }

@@ -53,8 +53,8 @@ final class StoredStream {
 
     /// Whether consumers and groups count as in Redis 7.2 and later. Entries of version 4 of the rules
     /// keep their effect.
-    boolean isV5OrLater() {
-        return scope.rulesVersion() >= RulesVersion.V5;
+    boolean isReplayOfVersion4() {
+        return scope.rulesVersion() < RulesVersion.V5;
     }
 
     // Counters.
@@ -188,7 +188,7 @@ final class StoredStream {
     long addedThrough(StreamId id) {
         if (entriesAdded() == 0) return 0;
         if (id.isAfter(lastId())) return UNKNOWN;
-        if (isV5OrLater() && length() > 0 && !id.equals(StreamId.MIN) && maxDeletedId().isAfter(id))
+        if (!isReplayOfVersion4() && length() > 0 && !id.equals(StreamId.MIN) && maxDeletedId().isAfter(id))
             return UNKNOWN;
         if (length() == 0 || id.equals(lastId())) return entriesAdded();
         var first = firstEntryId();

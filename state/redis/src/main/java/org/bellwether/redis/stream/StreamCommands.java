@@ -23,7 +23,6 @@ import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.stream.StreamKeys.Span;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 
 /// The commands on streams. This class has those that add, remove and list entries.
 public final class StreamCommands {
@@ -35,43 +34,42 @@ public final class StreamCommands {
         return List.of(
                 STREAM.command("xadd", -5, WRITE, DENYOOM, FAST).key(RW, UPDATE)
                         .inQueues(QueueRole.ADDITION)
-                        .tips("nondeterministic_output").linearIn("entries trimmed").bounded()
-                        .handledBy(RulesVersion.V4, StreamCommands::xadd)
+                        .tips("nondeterministic_output").linearIn("entries trimmed")
+                        .handledBy(StreamCommands::xadd)
                         .since("5.0.0", "Appends an entry, and can trim the stream."),
-                STREAM.command("xcfgset", -2, WRITE, FAST).key(RW, UPDATE).bounded()
-                        .handledBy(RulesVersion.V5, IdempotentAdd::configure)
+                STREAM.command("xcfgset", -2, WRITE, FAST).key(RW, UPDATE)
+                        .handledBy(IdempotentAdd::configure)
                         .since("8.6.0", "Sets for how long a stream recognises repeated entries."),
                 STREAM.command("xdel", -3, WRITE, FAST).key(RW, DELETE)
-                        .linearIn("IDs given").bounded()
-                        .handledBy(RulesVersion.V4, StreamCommands::xdel)
+                        .linearIn("IDs given")
+                        .handledBy(StreamCommands::xdel)
                         .since("5.0.0", "Deletes entries."),
-                STREAM.command("xidmprecord", 5, WRITE, DENYOOM, FAST).key(RW, UPDATE).bounded()
-                        .handledBy(RulesVersion.V5, IdempotentAdd::addRecord)
+                STREAM.command("xidmprecord", 5, WRITE, DENYOOM, FAST).key(RW, UPDATE)
+                        .handledBy(IdempotentAdd::addRecord)
                         .since("8.6.2", "Notes the producer and the name of an existing entry."),
-                STREAM.command("xlen", 2, READONLY, FAST).key(RO).bounded()
-                        .handledBy(RulesVersion.V4, StreamCommands::xlen)
+                STREAM.command("xlen", 2, READONLY, FAST).key(RO)
+                        .handledBy(StreamCommands::xlen)
                         .since("5.0.0", "Counts the entries."),
                 STREAM.command("xrange", -4, READONLY).key(RO, ACCESS).cost(RANGE)
-                        .handledBy(RulesVersion.V4, call -> range(call, false))
+                        .handledBy(call -> range(call, false))
                         .since("5.0.0", "Returns the entries between two IDs."),
                 STREAM.command("xrestore", -6, WRITE, DENYOOM).in(AclCategory.DANGEROUS)
-                        .key(RW, UPDATE).linearIn("IDs given").bounded()
-                        .handledBy(RulesVersion.V5, StreamRestoring::perform)
+                        .key(RW, UPDATE).linearIn("IDs given")
+                        .handledBy(StreamRestoring::perform)
                         .since("8.6.2", "Adds pending entries or consumers, for `bell import`."),
                 STREAM.command("xrevrange", -4, READONLY).key(RO, ACCESS).cost(RANGE)
-                        .handledBy(RulesVersion.V4, call -> range(call, true))
+                        .handledBy(call -> range(call, true))
                         .since("5.0.0", "Returns the entries between two IDs, the newest first."),
                 STREAM.command("xsetid", -3, WRITE, DENYOOM, FAST).key(RW, UPDATE)
-                        .bounded()
-                        .handledBy(RulesVersion.V4, StreamCommands::xsetid)
+                        .handledBy(StreamCommands::xsetid)
                         .since("5.0.0", "Sets the last ID of a stream."),
                 STREAM.command("xtrim", -4, WRITE).key(RW, DELETE)
-                        .tips("nondeterministic_output").linearIn("entries removed").bounded()
-                        .handledBy(RulesVersion.V4, StreamCommands::xtrim)
+                        .tips("nondeterministic_output").linearIn("entries removed")
+                        .handledBy(StreamCommands::xtrim)
                         .since("5.0.0", "Removes the oldest entries."),
                 STREAM.command("xread", -4, READONLY, BLOCKING).streamKeys(1, RO, ACCESS)
                         .cost(RANGE).waits(WaitForm.STREAM_READ, ValueType.STREAM)
-                        .handledBy(RulesVersion.V4, call -> StreamReading.perform(call, false))
+                        .handledBy(call -> StreamReading.perform(call, false))
                         .since("5.0.0", "Returns the entries after an ID, and can wait for them."),
                 STREAM.command("xreadgroup", -StreamWaits.GROUP_READ_WORDS_MIN, WRITE, BLOCKING)
                         .inQueues(QueueRole.GROUP_READ)
@@ -79,7 +77,7 @@ public final class StreamCommands {
                         .cost(RANGE).waits(WaitForm.GROUP_READ, ValueType.STREAM)
                         .withoutWait(StreamWaits::withoutBlock)
                         .keyUse((_, flagged) -> KeyUse.updating(flagged.read()))
-                        .handledBy(RulesVersion.V4, call -> StreamReading.perform(call, true))
+                        .handledBy(call -> StreamReading.perform(call, true))
                         .since("5.0.0", "Like XREAD, for a consumer of a group."));
     }
 
@@ -226,7 +224,7 @@ public final class StreamCommands {
         }
         var stream = StoredStream.find(call, call.key(1));
         if (stream == null) throw StreamArguments.noSuchKey();
-        if (stream.isV5OrLater() && stream.maxDeletedId().isAfter(id))
+        if (!stream.isReplayOfVersion4() && stream.maxDeletedId().isAfter(id))
             throw new CommandError(
                     "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
         if (stream.lastEntryId().isAfter(id)) throw tooSmall("ID", "target stream top item");

@@ -100,7 +100,7 @@ public record StreamContent(List<Entry> entries, StreamId lastId, StreamId maxDe
                     consumer.activeMillis(), pendingOf(group, consumer)));
         }
         var released = new TreeMap<StreamId, Pending>();
-        if (group.stream().isV5OrLater())
+        if (!group.stream().isReplayOfVersion4())
             pendingOf(group, ConsumerGroup.RELEASED).forEach(each -> released.put(each.id, each));
         return new Group(group.name(), group.lastId(), group.entriesRead(), consumers, released);
     }

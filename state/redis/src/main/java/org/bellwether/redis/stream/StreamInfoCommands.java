@@ -12,7 +12,6 @@ import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.stream.ConsumerGroup.Consumer;
 import org.bellwether.redis.stream.StoredStream.MessageNumber;
 import org.bellwether.redis.stream.StreamKeys.Span;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The subcommands of `XINFO`. An instance performs one.
@@ -40,16 +39,15 @@ public final class StreamInfoCommands {
         return List.of(
                 STREAM.command("xinfo|consumers", 4, READONLY).key(2, RO, ACCESS)
                         .tips("nondeterministic_output").linearIn("consumers")
-                        .handledBy(RulesVersion.V4,
-                                call -> new StreamInfoCommands(call).consumers())
+                        .handledBy(call -> new StreamInfoCommands(call).consumers())
                         .since("5.0.0", "Describes the consumers of a group."),
                 STREAM.command("xinfo|groups", 3, READONLY).key(2, RO, ACCESS)
                         .linearIn("groups")
-                        .handledBy(RulesVersion.V4, call -> new StreamInfoCommands(call).groups())
+                        .handledBy(call -> new StreamInfoCommands(call).groups())
                         .since("5.0.0", "Describes the consumer groups."),
                 STREAM.command("xinfo|stream", -3, READONLY).key(2, RO, ACCESS)
                         .linearIn("entries returned")
-                        .handledBy(RulesVersion.V4, call -> new StreamInfoCommands(call).stream())
+                        .handledBy(call -> new StreamInfoCommands(call).stream())
                         .since("5.0.0", "Describes a stream."));
     }
 
@@ -59,10 +57,10 @@ public final class StreamInfoCommands {
         var consumers = group.consumers();
         reply.array(consumers.size());
         for (var consumer : consumers) {
-            beginMap(call.isV5OrLater() ? 4 : 3, consumer.name());
+            beginMap(call.isReplayOfVersion4() ? 3 : 4, consumer.name());
             field("pending", group.pendingOf(consumer).size());
             field("idle", Math.max(0, call.nowMillis() - consumer.seenMillis()));
-            if (!call.isV5OrLater()) continue;
+            if (call.isReplayOfVersion4()) continue;
             field("inactive", consumer.activeMillis() < 0
                     ? -1
                     : Math.max(0, call.nowMillis() - consumer.activeMillis()));
@@ -93,7 +91,7 @@ public final class StreamInfoCommands {
     }
 
     private void summary() {
-        reply.map(call.isV5OrLater() ? 16 : 10);
+        reply.map(call.isReplayOfVersion4() ? 10 : 16);
         counters();
         field("groups", stream.groupCount());
         entry("first-entry", 0);
@@ -101,7 +99,7 @@ public final class StreamInfoCommands {
     }
 
     private void full(long countMax) {
-        reply.map(call.isV5OrLater() ? 15 : 9);
+        reply.map(call.isReplayOfVersion4() ? 9 : 15);
         counters();
         reply.bulkString("entries");
         EntryReplies.entries(call, stream, new Span(0, stream.length()).first(countMax));
@@ -109,16 +107,16 @@ public final class StreamInfoCommands {
         reply.bulkString("groups");
         reply.array(groups.size());
         for (var group : groups) {
-            beginMap(call.isV5OrLater() ? 8 : 7, group.name());
+            beginMap(call.isReplayOfVersion4() ? 7 : 8, group.name());
             position(group);
             pending(group, null, countMax);
             var consumers = group.consumers();
             reply.bulkString("consumers");
             reply.array(consumers.size());
             for (var consumer : consumers) {
-                beginMap(call.isV5OrLater() ? 5 : 4, consumer.name());
+                beginMap(call.isReplayOfVersion4() ? 4 : 5, consumer.name());
                 field("seen-time", consumer.seenMillis());
-                if (call.isV5OrLater()) field("active-time", consumer.activeMillis());
+                if (!call.isReplayOfVersion4()) field("active-time", consumer.activeMillis());
                 pending(group, consumer, countMax);
             }
         }
@@ -133,7 +131,7 @@ public final class StreamInfoCommands {
         field("max-deleted-entry-id", stream.maxDeletedId());
         field("entries-added", stream.entriesAdded());
         field("recorded-first-entry-id", stream.firstEntryId());
-        if (!call.isV5OrLater()) return;
+        if (call.isReplayOfVersion4()) return;
         var messages = new KnownMessages(stream);
         field("idmp-duration", messages.setting(MessageNumber.SECONDS));
         field("idmp-maxsize", messages.setting(MessageNumber.SIZE_MAX));
@@ -163,7 +161,7 @@ public final class StreamInfoCommands {
         var all = group.pendingOf(consumer);
         var shown = all.first(countMax);
         field("pel-count", all.size());
-        if (consumer == null && call.isV5OrLater())
+        if (consumer == null && !call.isReplayOfVersion4())
             field("nacked-count", group.pendingOf(ConsumerGroup.RELEASED).size());
         reply.bulkString("pending");
         reply.array(shown.size());

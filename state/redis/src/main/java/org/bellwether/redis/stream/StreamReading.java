@@ -119,7 +119,7 @@ final class StreamReading {
             if (isForGroup ? readForGroup(source) : readAfter(source)) found++;
         }
         if (isForGroup && blocks && found > 0) seeOnOtherStreams(sources);
-        if (isForGroup && !hasDelivered && call.isV5OrLater()) call.keepContents();
+        if (isForGroup && !hasDelivered && !call.isReplayOfVersion4()) call.keepContents();
         if (found == 0) {
             if (!blocks) reply.nullArray();
         } else if (reply.isResp3()) {
@@ -135,7 +135,7 @@ final class StreamReading {
     private void seeOnOtherStreams(List<Source> sources) {
         if (sources.size() == 1) return;
         for (var source : sources) {
-            if (source.stream.isV5OrLater())
+            if (!source.stream.isReplayOfVersion4())
                 group(source.stream, source.keyAt).see(call.raw(groupAt + 1),
                         call.key(source.keyAt));
         }
@@ -193,7 +193,7 @@ final class StreamReading {
         // Read again, because a command can name one key twice.
         var group = group(source.stream, source.keyAt);
         // The node of a waiting client reports that it has asked.
-        if (source.stream.isV5OrLater() && (!blocks || !source.after.equals(StreamId.MAX)))
+        if (!source.stream.isReplayOfVersion4() && (!blocks || !source.after.equals(StreamId.MAX)))
             group.see(call.raw(groupAt + 1), call.key(source.keyAt));
         if (!source.after.equals(StreamId.MAX)) {
             // As in Redis, this ends `CLAIM` for the later keys too.
@@ -230,7 +230,7 @@ final class StreamReading {
 
     private void deliver(ConsumerGroup group, Source source, List<Delivery> idle, Span indexes) {
         // As in Redis, only an entry that becomes pending makes its consumer active.
-        var consumer = !needsAcknowledgement && idle.isEmpty() && call.isV5OrLater()
+        var consumer = !needsAcknowledgement && idle.isEmpty() && !call.isReplayOfVersion4()
                 ? group.see(call.raw(groupAt + 1), call.key(source.keyAt))
                 : group.touch(call.raw(groupAt + 1), call.key(source.keyAt));
         int mark = call.reply().pendingBytes();
@@ -269,7 +269,7 @@ final class StreamReading {
     private void deliverAgain(ConsumerGroup group, Source source) {
         var consumer = group.consumer(call.raw(groupAt + 1));
         var pending = consumer == null ? null : group.firstDelivery(consumer, source.after.next());
-        if (!source.stream.isV5OrLater() && (consumer == null || pending != null))
+        if (source.stream.isReplayOfVersion4() && (consumer == null || pending != null))
             group.touch(call.raw(groupAt + 1), call.key(source.keyAt));
         int mark = call.reply().pendingBytes();
         long count = 0;
@@ -282,7 +282,7 @@ final class StreamReading {
                         pending.nextCount()));
                 hasDelivered = true;
             }
-            if (++count == countMax || !call.isV5OrLater() && hasDeliveredEnough(call)) break;
+            if (++count == countMax || call.isReplayOfVersion4() && hasDeliveredEnough(call)) break;
             pending = group.firstDelivery(consumer, id.next());
         }
         call.reply().insertArray(mark, count);

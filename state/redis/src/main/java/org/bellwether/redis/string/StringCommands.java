@@ -38,7 +38,6 @@ import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.request.RulesVersion;
 
 /// The commands that read a value, or compute a new value from the old one.
 public final class StringCommands {
@@ -74,8 +73,7 @@ public final class StringCommands {
     private static final CommandDefinition GETRANGE = STRING.command("getrange", 4, READONLY)
             .key(RO, ACCESS).cost(PART_COST)
             .plannedBy(StringCommands::getrange)
-            .handledBy(RulesVersion.V4, StringCommands::readRange)
-            .beforeCollections(arguments -> new Read.Get(arguments.bytes(1)))
+            .handledBy(StringCommands::readRange)
             .since("2.4.0", "Returns a part of a value.");
 
     private StringCommands() {}
@@ -93,7 +91,7 @@ public final class StringCommands {
                         .plannedBy(StringCommands::decrby)
                         .since("1.0.0", "Decrements an integer; a missing key counts as 0."),
                 STRING.command("digest", 2, READONLY, FAST).key(RO, ACCESS).linearIn("bytes")
-                        .handledBy(RulesVersion.V5, Digests::digest)
+                        .handledBy(Digests::digest)
                         .since("8.4.0", "Returns the XXH3 hash of a value."),
                 STRING.command("get", 2, READONLY, FAST).key(RO, ACCESS)
                         .plannedBy(StringCommands::get)
@@ -117,12 +115,12 @@ public final class StringCommands {
                         .plannedBy(StringCommands::incrbyfloat)
                         .since("2.6.0", "Adds to a decimal number; a missing key counts as 0."),
                 STRING.command("increx", -2, WRITE, DENYOOM, FAST).key(RW, ACCESS, UPDATE)
-                        .handledBy(RulesVersion.V5, BoundedIncrement::perform)
+                        .handledBy(BoundedIncrement::perform)
                         .since("8.8.0",
                                 "Adds to a number within bounds, and sets its expiry time."),
                 STRING.command("lcs", -3, READONLY).keyRange(1, 1, RO, ACCESS)
                         .cost("O(N*M) for strings of N and M bytes.")
-                        .handledBy(RulesVersion.V4, CommonSubsequence::lcs)
+                        .handledBy(CommonSubsequence::lcs)
                         .since("7.0.0", "Finds the longest common subsequence of two strings."),
                 STRING.command("mget", -2, READONLY, FAST).keysEvery(1, RO, ACCESS)
                         .tips("request_policy:multi_shard")

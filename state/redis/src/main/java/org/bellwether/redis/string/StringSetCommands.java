@@ -37,7 +37,6 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// `SET`, its variants, and the conditional deletes.
@@ -48,13 +47,13 @@ public final class StringSetCommands {
             .key(RW, DELETE)
             .keyUse((_, flagged) -> KeyUse.updating(flagged.written()))
             .plannedBy(StringSetCommands::delex)
-            .handledBy(RulesVersion.V5, StringSetCommands::deleteByDigest)
+            .handledBy(StringSetCommands::deleteByDigest)
             .since("8.4.0", "Deletes a key if its value meets a condition.");
     private static final CommandDefinition SET = STRING.command("set", -3, WRITE, DENYOOM)
             .key(RW, ACCESS, UPDATE, VARIABLE_FLAGS)
             .note("RW and ACCESS due to the optional `GET` argument")
             .plannedBy(StringSetCommands::set)
-            .handledBy(RulesVersion.V5, StringSetCommands::setByDigest)
+            .handledBy(StringSetCommands::setByDigest)
             .since("1.0.0", "Sets a value, optionally with an expiry or a condition.");
 
     private StringSetCommands() {}

@@ -32,7 +32,6 @@ import org.bellwether.redis.zset.Combination.Operator;
 import org.bellwether.redis.zset.Combination.Use;
 import org.bellwether.redis.zset.Interval.Unit;
 import org.bellwether.redis.zset.RankRange.Page;
-import org.bellwether.request.RulesVersion;
 
 /// The commands on sorted sets.
 public final class SortedSetCommands {
@@ -58,87 +57,84 @@ public final class SortedSetCommands {
         return List.of(
                 SORTED_SET.command("zadd", -4, WRITE, DENYOOM, FAST).key(RW, UPDATE)
                         .inQueues(QueueRole.ADDITION)
-                        .cost(PER_MEMBER).bounded().keyUse(Addition::keyUse)
-                        .handledBy(RulesVersion.V4, call -> Addition.zadd(call, false))
+                        .cost(PER_MEMBER).keyUse(Addition::keyUse)
+                        .handledBy(call -> Addition.zadd(call, false))
                         .since("1.2.0", "Adds members, or changes their scores."),
                 SORTED_SET.command("zincrby", 4, WRITE, DENYOOM, FAST)
                         .inQueues(QueueRole.ADDITION)
-                        .key(RW, ACCESS, UPDATE).logarithmicIn("members").bounded()
-                        .handledBy(RulesVersion.V4, call -> Addition.zadd(call, true))
+                        .key(RW, ACCESS, UPDATE).logarithmicIn("members")
+                        .handledBy(call -> Addition.zadd(call, true))
                         .since("1.2.0", "Adds a number to the score of a member."),
                 SORTED_SET.command("zrem", -3, WRITE, FAST).key(RW, DELETE)
                         .inQueues(QueueRole.MEMBER_REMOVAL)
-                        .cost(PER_MEMBER).bounded()
-                        .handledBy(RulesVersion.V4, SortedSetCommands::zrem)
+                        .cost(PER_MEMBER)
+                        .handledBy(SortedSetCommands::zrem)
                         .since("1.2.0", "Removes members."),
-                SORTED_SET.command("zcard", 2, READONLY, FAST).key(RO).bounded()
-                        .handledBy(RulesVersion.V4, SortedSetCommands::zcard)
+                SORTED_SET.command("zcard", 2, READONLY, FAST).key(RO)
+                        .handledBy(SortedSetCommands::zcard)
                         .since("1.2.0", "Counts the members."),
-                SORTED_SET.command("zscore", 3, READONLY, FAST).key(RO, ACCESS).bounded()
-                        .handledBy(RulesVersion.V4, SortedSetCommands::scores)
+                SORTED_SET.command("zscore", 3, READONLY, FAST).key(RO, ACCESS)
+                        .handledBy(SortedSetCommands::scores)
                         .since("1.2.0", "Returns the score of a member."),
                 SORTED_SET.command("zmscore", -3, READONLY, FAST).key(RO, ACCESS)
                         .linearIn("members given")
-                        .handledBy(RulesVersion.V4, SortedSetCommands::zmscore)
+                        .handledBy(SortedSetCommands::zmscore)
                         .since("6.2.0", "Returns the scores of several members."),
                 SORTED_SET.command("zrank", -3, READONLY, FAST).key(RO, ACCESS)
-                        .logarithmicIn("members").bounded()
-                        .handledBy(RulesVersion.V4, call -> rank(call, false))
-                        .optionSince(RulesVersion.V5, arguments -> arguments.count() > 3)
+                        .logarithmicIn("members")
+                        .handledBy(call -> rank(call, false))
                         .since("2.0.0",
                                 "Returns the position of a member, counted from the lowest."),
                 SORTED_SET.command("zrevrank", -3, READONLY, FAST).key(RO, ACCESS)
                         .logarithmicIn("members")
-                        .handledBy(RulesVersion.V4, call -> rank(call, true))
-                        .optionSince(RulesVersion.V5, arguments -> arguments.count() > 3)
+                        .handledBy(call -> rank(call, true))
                         .since("2.0.0",
                                 "Returns the position of a member, counted from the highest."),
                 SORTED_SET.command("zrandmember", -2, READONLY).key(RO, ACCESS)
                         .inQueues(QueueRole.READ)
                         .tips("nondeterministic_output").linearIn("members returned")
-                        .multipliesIf(RandomChoice::repeats)
-                        .handledBy(RulesVersion.V4, SortedSetCommands::zrandmember)
+                        .handledBy(SortedSetCommands::zrandmember)
                         .since("6.2.0", "Returns random members."),
                 SORTED_SET.command("zscan", -3, READONLY).key(RO, ACCESS)
                         .inQueues(QueueRole.READ)
                         .tips("nondeterministic_output")
                         .cost("O(1) for every call, O(N) for all of N members.")
-                        .handledBy(RulesVersion.V4, SortedSetCommands::zscan)
+                        .handledBy(SortedSetCommands::zscan)
                         .since("2.8.0", "Returns the members and their scores in pages."),
                 SORTED_SET.command("zpopmin", -2, WRITE, FAST).key(RW, ACCESS, DELETE)
                         .inQueues(QueueRole.MEMBER_POP)
-                        .cost(PER_MEMBER).boundedWithoutCount()
-                        .handledBy(RulesVersion.V4, call -> ScorePops.pop(call, false))
+                        .cost(PER_MEMBER)
+                        .handledBy(call -> ScorePops.pop(call, false))
                         .since("5.0.0", "Removes the lowest members, and returns them."),
                 SORTED_SET.command("zpopmax", -2, WRITE, FAST).key(RW, ACCESS, DELETE)
                         .inQueues(QueueRole.MEMBER_POP)
-                        .cost(PER_MEMBER).boundedWithoutCount()
-                        .handledBy(RulesVersion.V4, call -> ScorePops.pop(call, true))
+                        .cost(PER_MEMBER)
+                        .handledBy(call -> ScorePops.pop(call, true))
                         .since("5.0.0", "Removes the highest members, and returns them."),
                 SORTED_SET.command("bzpopmin", -3, WRITE, BLOCKING, FAST)
                         .inQueues(QueueRole.MEMBER_POP)
-                        .keyRange(1, -2, RW, ACCESS, DELETE).logarithmicIn("members").bounded()
+                        .keyRange(1, -2, RW, ACCESS, DELETE).logarithmicIn("members")
                         .waits(WaitForm.POP, ValueType.ZSET)
-                        .handledBy(RulesVersion.V4, call -> ScorePops.blockingPop(call, false))
+                        .handledBy(call -> ScorePops.blockingPop(call, false))
                         .since("5.0.0",
                                 "Waits for a member in one of the sets, and pops the lowest."),
                 SORTED_SET.command("bzpopmax", -3, WRITE, BLOCKING, FAST)
                         .inQueues(QueueRole.MEMBER_POP)
-                        .keyRange(1, -2, RW, ACCESS, DELETE).logarithmicIn("members").bounded()
+                        .keyRange(1, -2, RW, ACCESS, DELETE).logarithmicIn("members")
                         .waits(WaitForm.POP, ValueType.ZSET)
-                        .handledBy(RulesVersion.V4, call -> ScorePops.blockingPop(call, true))
+                        .handledBy(call -> ScorePops.blockingPop(call, true))
                         .since("5.0.0",
                                 "Waits for a member in one of the sets, and pops the highest."),
                 SORTED_SET.command("zmpop", -4, WRITE).countedKeys(1, RW, ACCESS, DELETE)
                         .inQueues(QueueRole.MEMBER_POP)
                         .cost(PER_MEMBER)
-                        .handledBy(RulesVersion.V4, call -> ScorePops.popMany(call, false))
+                        .handledBy(call -> ScorePops.popMany(call, false))
                         .since("7.0.0", "Pops members from the first of the sets that has any."),
                 SORTED_SET.command("bzmpop", -5, WRITE, BLOCKING)
                         .inQueues(QueueRole.MEMBER_POP)
                         .countedKeys(2, RW, ACCESS, DELETE).cost(PER_MEMBER)
                         .waits(WaitForm.MULTI_POP, ValueType.ZSET)
-                        .handledBy(RulesVersion.V4, call -> ScorePops.popMany(call, true))
+                        .handledBy(call -> ScorePops.popMany(call, true))
                         .since("7.0.0", "Like ZMPOP, but waits for a member."));
     }
 
@@ -146,36 +142,31 @@ public final class SortedSetCommands {
         return List.of(
                 SORTED_SET.command("zunion", -3, READONLY).countedKeys(1, RO, ACCESS)
                         .cost(ALL_MEMBERS)
-                        .handledBy(RulesVersion.V4, Combination.handler(Operator.UNION, Use.REPLY))
+                        .handledBy(Combination.handler(Operator.UNION, Use.REPLY))
                         .since("6.2.0", "Returns the members that any of the sets has."),
                 SORTED_SET.command("zunionstore", -4, WRITE, DENYOOM).key(OW, UPDATE)
                         .countedKeys(2, RO, ACCESS).cost(ALL_MEMBERS)
-                        .handledBy(RulesVersion.V4, Combination.handler(Operator.UNION, Use.STORE))
+                        .handledBy(Combination.handler(Operator.UNION, Use.STORE))
                         .since("2.0.0", "Stores the result of ZUNION."),
                 SORTED_SET.command("zinter", -3, READONLY).countedKeys(1, RO, ACCESS)
                         .cost(ALL_MEMBERS)
-                        .handledBy(RulesVersion.V4,
-                                Combination.handler(Operator.INTERSECTION, Use.REPLY))
+                        .handledBy(Combination.handler(Operator.INTERSECTION, Use.REPLY))
                         .since("6.2.0", "Returns the members that all sets have."),
                 SORTED_SET.command("zinterstore", -4, WRITE, DENYOOM).key(OW, UPDATE)
                         .countedKeys(2, RO, ACCESS).cost(ALL_MEMBERS)
-                        .handledBy(RulesVersion.V4,
-                                Combination.handler(Operator.INTERSECTION, Use.STORE))
+                        .handledBy(Combination.handler(Operator.INTERSECTION, Use.STORE))
                         .since("2.0.0", "Stores the result of ZINTER."),
                 SORTED_SET.command("zintercard", -3, READONLY).countedKeys(1, RO, ACCESS)
                         .cost(INTERSECTION)
-                        .handledBy(RulesVersion.V4,
-                                Combination.handler(Operator.INTERSECTION, Use.COUNT))
+                        .handledBy(Combination.handler(Operator.INTERSECTION, Use.COUNT))
                         .since("7.0.0", "Counts the members that all sets have."),
                 SORTED_SET.command("zdiff", -3, READONLY).countedKeys(1, RO, ACCESS)
                         .cost(ALL_MEMBERS)
-                        .handledBy(RulesVersion.V4,
-                                Combination.handler(Operator.DIFFERENCE, Use.REPLY))
+                        .handledBy(Combination.handler(Operator.DIFFERENCE, Use.REPLY))
                         .since("6.2.0", "Returns the members that only the first set has."),
                 SORTED_SET.command("zdiffstore", -4, WRITE, DENYOOM).key(OW, UPDATE)
                         .countedKeys(2, RO, ACCESS).cost(ALL_MEMBERS)
-                        .handledBy(RulesVersion.V4,
-                                Combination.handler(Operator.DIFFERENCE, Use.STORE))
+                        .handledBy(Combination.handler(Operator.DIFFERENCE, Use.STORE))
                         .since("6.2.0", "Stores the result of ZDIFF."));
     }
 
@@ -183,64 +174,64 @@ public final class SortedSetCommands {
         return List.of(
                 SORTED_SET.command("zrange", -4, READONLY).key(RO, ACCESS).cost(RANGE)
                         .inQueues(QueueRole.SCORE_READ)
-                        .handledBy(RulesVersion.V4, RangeQuery::zrange)
+                        .handledBy(RangeQuery::zrange)
                         .since("1.2.0", "Returns the members between two ranks, scores or names."),
                 SORTED_SET.command("zrevrange", -4, READONLY).key(RO, ACCESS).cost(RANGE)
                         .inQueues(QueueRole.READ)
                         .deprecated("6.2.0", "`ZRANGE` with the `REV` argument")
-                        .handledBy(RulesVersion.V4, RangeQuery.handler(Unit.RANK, true))
+                        .handledBy(RangeQuery.handler(Unit.RANK, true))
                         .since("1.2.0",
                                 "Returns the members between two ranks, the highest first."),
                 SORTED_SET.command("zrangebyscore", -4, READONLY).key(RO, ACCESS)
                         .inQueues(QueueRole.SCORE_READ)
                         .cost(RANGE).deprecated("6.2.0", "`ZRANGE` with the `BYSCORE` argument")
-                        .handledBy(RulesVersion.V4, RangeQuery.handler(Unit.SCORE, false))
+                        .handledBy(RangeQuery.handler(Unit.SCORE, false))
                         .since("1.0.5", "Returns the members between two scores."),
                 SORTED_SET.command("zrevrangebyscore", -4, READONLY).key(RO, ACCESS)
                         .inQueues(QueueRole.READ)
                         .cost(RANGE)
                         .deprecated("6.2.0", "`ZRANGE` with the `REV` and `BYSCORE` arguments")
-                        .handledBy(RulesVersion.V4, RangeQuery.handler(Unit.SCORE, true))
+                        .handledBy(RangeQuery.handler(Unit.SCORE, true))
                         .since("2.2.0",
                                 "Returns the members between two scores, the highest first."),
                 SORTED_SET.command("zrangebylex", -4, READONLY).key(RO, ACCESS).cost(RANGE)
                         .inQueues(QueueRole.READ)
                         .deprecated("6.2.0", "`ZRANGE` with the `BYLEX` argument")
-                        .handledBy(RulesVersion.V4, RangeQuery.handler(Unit.MEMBER, false))
+                        .handledBy(RangeQuery.handler(Unit.MEMBER, false))
                         .since("2.8.9", "Returns the members between two names."),
                 SORTED_SET.command("zrevrangebylex", -4, READONLY).key(RO, ACCESS)
                         .inQueues(QueueRole.READ)
                         .cost(RANGE)
                         .deprecated("6.2.0", "`ZRANGE` with the `REV` and `BYLEX` arguments")
-                        .handledBy(RulesVersion.V4, RangeQuery.handler(Unit.MEMBER, true))
+                        .handledBy(RangeQuery.handler(Unit.MEMBER, true))
                         .since("2.8.9",
                                 "Returns the members between two names, the highest first."),
                 SORTED_SET.command("zrangestore", -5, WRITE, DENYOOM).key(OW, UPDATE)
                         .key(2, RO, ACCESS).cost(RANGE)
-                        .handledBy(RulesVersion.V4, RangeQuery::zrangestore)
+                        .handledBy(RangeQuery::zrangestore)
                         .since("6.2.0", "Stores the result of ZRANGE."),
                 SORTED_SET.command("zcount", 4, READONLY, FAST).key(RO, ACCESS)
-                        .logarithmicIn("members").bounded()
-                        .handledBy(RulesVersion.V4, call -> count(call, Unit.SCORE))
+                        .logarithmicIn("members")
+                        .handledBy(call -> count(call, Unit.SCORE))
                         .since("2.0.0", "Counts the members between two scores."),
                 SORTED_SET.command("zlexcount", 4, READONLY, FAST).key(RO, ACCESS)
                         .logarithmicIn("members")
-                        .handledBy(RulesVersion.V4, call -> count(call, Unit.MEMBER))
+                        .handledBy(call -> count(call, Unit.MEMBER))
                         .since("2.8.9", "Counts the members between two names."),
                 SORTED_SET.command("zremrangebyrank", 4, WRITE).key(RW, DELETE)
                         .inQueues(QueueRole.REMOVAL)
                         .cost(PER_MEMBER)
-                        .handledBy(RulesVersion.V4, call -> removeRange(call, Unit.RANK))
+                        .handledBy(call -> removeRange(call, Unit.RANK))
                         .since("2.0.0", "Removes the members between two ranks."),
                 SORTED_SET.command("zremrangebyscore", 4, WRITE).key(RW, DELETE)
                         .inQueues(QueueRole.REMOVAL)
                         .cost(PER_MEMBER)
-                        .handledBy(RulesVersion.V4, call -> removeRange(call, Unit.SCORE))
+                        .handledBy(call -> removeRange(call, Unit.SCORE))
                         .since("1.2.0", "Removes the members between two scores."),
                 SORTED_SET.command("zremrangebylex", 4, WRITE).key(RW, DELETE)
                         .inQueues(QueueRole.REMOVAL)
                         .cost(PER_MEMBER)
-                        .handledBy(RulesVersion.V4, call -> removeRange(call, Unit.MEMBER))
+                        .handledBy(call -> removeRange(call, Unit.MEMBER))
                         .since("2.8.9", "Removes the members between two names."));
     }
 

@@ -8,7 +8,6 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.Machine;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
@@ -21,17 +20,17 @@ class DefinitionBuilderTest {
         assertThrows(IllegalStateException.class,
                 () -> Family.HASH.command("x", 2, CommandFlag.WRITE).since("1.0.0", "Nothing."));
         assertThrows(IllegalStateException.class, () -> Family.HASH.command("x", 2)
-                .handledBy(RulesVersion.V4, _ -> {}).since("1.0.0", "Nothing."));
+                .handledBy(_ -> {}).since("1.0.0", "Nothing."));
     }
 
     @Test
     void handlerLearnsTheVersionInEffect() {
         var command = Family.KEY.command("version", 1, CommandFlag.READONLY)
-                .handledBy(RulesVersion.V4, call -> call.reply().integer(call.rulesVersion()))
+                .handledBy(call -> call.reply().integer(call.rulesVersion()))
                 .since("1.0.0", "Returns the version of the rules.").call();
         var call = new StoreCall(command, List.of(), false);
 
-        var first = new Machine(new MemoryStorage(), RedisCommands.ALL, LegacyRules.ALL);
+        var first = new Machine(new MemoryStorage(), RedisCommands.ALL);
         assertEquals(new Result.Output(Bytes.utf8(":1\r\n")),
                 command.perform(call, first.inspect(0)));
         assertEquals(new Result.Output(Bytes.utf8(":" + RulesVersion.NEWEST + "\r\n")),

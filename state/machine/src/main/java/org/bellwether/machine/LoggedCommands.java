@@ -1,4 +1,4 @@
-package org.bellwether.legacy;
+package org.bellwether.machine;
 
 import java.util.ArrayList;
 import org.bellwether.api.Command;
@@ -11,8 +11,6 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.Upload;
-import org.bellwether.machine.CommandExecutor;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.machine.keyspace.StagedBlocks;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// only the remaining steps.
 record LoggedCommands(CommandExecutor executor) {
     Outcome perform(Command command) {
-        int needed = RulesVersion.neededBy(command);
-        if (needed > executor.version()) return tooNew(needed);
         return switch (command) {
             case Command.Plain plain -> executor.perform(plain);
             case Command.Transaction transaction -> performAll(transaction);
@@ -29,14 +25,6 @@ record LoggedCommands(CommandExecutor executor) {
             default ->
                 throw new IllegalArgumentException("not a command on stored data: " + command);
         };
-    }
-
-    /// The outcomes of such a log are part of the released rules, so this text never changes. Users
-    /// normally get another, because the leader refuses the command before it reaches the log.
-    private Outcome tooNew(int needed) {
-        return new Outcome.Refused(new Refusal.Conflict("this needs version " + needed
-                + " of the cluster's rules, and version " + executor.version() + " is in effect:"
-                + " once every node runs the new program, `bell upgrade` changes that"));
     }
 
     private Outcome applied(Result result) {
@@ -79,14 +67,13 @@ record LoggedCommands(CommandExecutor executor) {
     }
 
     /// Starts the count for [#refusalByBlocks].
-    void beginTransaction() {
+    private void beginTransaction() {
         executor.keyspace().resetChangedBlockBytes();
     }
 
     /// Refuses a write to a collection after the transaction has changed too many blocks, which all
     /// stay in memory until the entry ends.
-    @Nullable
-    Refusal refusalByBlocks(Step step) {
+    private @Nullable Refusal refusalByBlocks(Step step) {
         long bytes = executor.keyspace().changedBlockBytes();
         return bytes > Limits.CHANGED_BLOCK_BYTES_MAX && step instanceof Command
                 && addedSteps(step) > 0
@@ -99,8 +86,8 @@ record LoggedCommands(CommandExecutor executor) {
     /// on a collection.
     private static long addedSteps(Step step) {
         return switch (step) {
-            case Command.AnyCall any -> addedSteps(any.storeCall());
-            case Read.AnyQuery query -> addedSteps(query.storeCall());
+            case Command.DefinedCall any -> addedSteps(any.storeCall());
+            case Read.DefinedQuery query -> addedSteps(query.storeCall());
             case Command.Copy _, Command.Edit _ -> Limits.TRANSACTION_CALL_STEPS;
             case Command.InDatabase(var _, var command) -> addedSteps(command);
             case Read.InDatabase(var _, var read) -> addedSteps(read);

@@ -1,4 +1,4 @@
-package org.bellwether.legacy;
+package org.bellwether.machine;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,11 +6,6 @@ import java.util.Objects;
 import java.util.function.LongPredicate;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
-import org.bellwether.machine.CommandExecutor;
-import org.bellwether.machine.EntryClocks;
-import org.bellwether.machine.FinishedEntry;
-import org.bellwether.machine.Payload;
-import org.bellwether.machine.RunningEntry;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.Interest;
@@ -19,7 +14,8 @@ import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
 import org.jspecify.annotations.Nullable;
 
-/// A running entry with a [Payload] of commands or expired keys, which every node executes.
+/// Replays a [Payload] of commands or expired keys, as logs and backups up to version 4 have them.
+/// Its rows, outcomes and counted steps must stay those of the released programs.
 final class CommandEntry implements RunningEntry {
     private final CommitMetadata before;
     private final List<Outcome> outcomes;

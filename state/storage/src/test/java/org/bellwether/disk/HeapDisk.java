@@ -1,4 +1,4 @@
-package org.bellwether.resp;
+package org.bellwether.disk;
 
 import org.bellwether.disk.Disk.DiskFile;
 import static java.util.Objects.requireNonNull;
@@ -8,11 +8,26 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import org.bellwether.disk.Disk;
 
 /// Files on the heap, so that a sync takes no time. Any thread may use them.
-final class HeapDisk implements Disk {
+public final class HeapDisk implements Disk {
     private final Map<String, HeapFile> files = new ConcurrentSkipListMap<>();
+
+    public void put(String name, byte[] content) {
+        var file = new HeapFile();
+        file.content = content.clone();
+        files.put(name, file);
+    }
+
+    public byte[] get(String name) {
+        return requireNonNull(files.get(name), name).content.clone();
+    }
+
+    public HeapDisk copy() {
+        var copy = new HeapDisk();
+        files.forEach((name, file) -> copy.put(name, file.content));
+        return copy;
+    }
 
     @Override
     public List<String> names() {

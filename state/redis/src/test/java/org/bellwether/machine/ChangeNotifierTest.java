@@ -1,4 +1,4 @@
-package org.bellwether.legacy;
+package org.bellwether.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,10 +13,6 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.KeyChange;
 import org.bellwether.api.Read;
 import org.bellwether.api.Revision;
-import org.bellwether.machine.CommandCodec;
-import org.bellwether.machine.Machine;
-import org.bellwether.machine.Payload;
-import org.bellwether.machine.call.NoCalls;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
@@ -28,8 +24,9 @@ class ChangeNotifierTest {
     private static final Bytes B = Bytes.utf8("b");
     private static final Bytes ONE = Bytes.utf8("1");
 
-    private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage, NoCalls.TABLE, LegacyRules.ALL);
+    private final LeadingMachine leader = new LeadingMachine(RulesVersion.NEWEST, 1_000);
+    private final MemoryStorage storage = leader.tables;
+    private final Machine machine = leader.machine;
     private final Told told = new Told();
 
     private final class Told implements ChangeFeed.Follower {
@@ -54,15 +51,11 @@ class ChangeNotifierTest {
     }
 
     ChangeNotifierTest() {
-        machine.apply(1, Payload.upgrade(RulesVersion.NEWEST, new Stamp(1_000, 1_000)));
         machine.follow(told);
     }
 
     private void apply(long stamp, Command... commands) {
-        var encoded = new ArrayList<byte[]>();
-        for (var command : commands)
-            encoded.add(CommandCodec.encode(command));
-        machine.apply(storage.appliedIndex() + 1, Payload.of(new Stamp(stamp, stamp), encoded));
+        leader.writeAll(new Stamp(stamp, stamp), commands);
     }
 
     @Test
@@ -70,15 +63,14 @@ class ChangeNotifierTest {
         apply(1_000, new Command.Put(A, ONE), new Command.Delete(B),
                 new Command.Transaction(List.of(), List.of(new Command.Put(B, ONE),
                         new Read.Get(B), new Command.Rename(B, A, true))));
-        assertEquals(List.of("SET a 1 1", "SET b 2 1", "RENAMED_FROM b 3", "RENAMED_TO a 3 1"),
+        assertEquals(List.of("SET a 1 1", "SET b 2 1", "RENAMED_FROM b 2", "RENAMED_TO a 2 1"),
                 told.lines);
     }
 
     @Test
     void expiredKeyIsReportedWhenItsRowIsDeleted() {
         apply(1_000, new Command.Put(A, ONE, Condition.ALWAYS, new Expiry.In(10), false));
-        machine.apply(storage.appliedIndex() + 1,
-                Payload.expiredKeys(new Stamp(1_010, 1_010), List.of(A)));
+        leader.removeDue(new Stamp(1_010, 1_010), List.of(A));
         assertEquals(List.of("SET a 1 1", "EXPIRY_SET a 1 1", "EXPIRED a 2"), told.lines);
     }
 

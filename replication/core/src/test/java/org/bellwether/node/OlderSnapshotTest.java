@@ -1,5 +1,11 @@
-package org.bellwether.legacy;
+package org.bellwether.node;
 
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.MutationPayload;
+import org.bellwether.machine.mutation.Journal;
+import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.request.RulesVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -21,8 +27,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
-import org.bellwether.api.Command;
-import org.bellwether.api.Condition;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
@@ -34,14 +38,9 @@ import org.bellwether.disk.FolderDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
-import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.call.NoCalls;
-import org.bellwether.node.FaultyStorage;
-import org.bellwether.node.Node;
-import org.bellwether.node.NodeParts;
-import org.bellwether.node.ReplaceableParts;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.MaintenanceConfig;
@@ -77,7 +76,9 @@ class OlderSnapshotTest implements Loop, Transport {
     private static final Bytes KEY = Bytes.utf8("key");
     private static final Membership MEMBERS = new Membership(new ClusterId(new UUID(1, 2)),
             List.of(member(REPLICA, 1), member(FIRST, 2), member(SECOND, 3)));
-    private static final List<Entry> LOG = List.of(Entry.empty(new Position(1, 2)),
+    private static final Stamp NOW = new Stamp(1_000, 1_000);
+    private static final List<Entry> LOG = List.of(Entry.of(new Position(1, 2), Entry.Kind.COMMANDS,
+ Payload.upgrade(RulesVersion.NEWEST, NOW)),
             put(1, 3, "old"), Entry.empty(new Position(2, 4)), put(2, 5, "new"));
 
     private record Timer(long at, long number, Runnable task) {}
@@ -102,9 +103,12 @@ class OlderSnapshotTest implements Loop, Transport {
     }
 
     private static Entry put(long term, long index, String value) {
-        var command = new Command.Put(KEY, Bytes.utf8(value), Condition.ALWAYS);
+        var journal = new Journal(1 << 10);
+ journal.add(new Mutation.Put(new Location(0, KEY), Bytes.utf8(value), Versioned.NEVER, true,
+ false));
+ journal.add(new Mutation.Advance());
         return Entry.of(new Position(term, index), Entry.Kind.COMMANDS,
-                Payload.of(new Stamp(1, 0), List.of(CommandCodec.encode(command))));
+                MutationPayload.whole(NOW, journal.pieces()));
     }
 
     @BeforeEach
@@ -120,10 +124,9 @@ class OlderSnapshotTest implements Loop, Transport {
                         () -> REPLICA),
                 new SegmentedLog(logDisk, config, identity),
                 new LocalState(
-                        new Machine(tables, NoCalls.TABLE, LegacyRules.ALL, 1, Limits.DEFAULT),
+                        new Machine(tables, NoCalls.TABLE),
                         tables),
-                this, halted::set, (_, _) -> "nowhere",
-                LegacyRules.ALL, ReplaceableParts.standard()));
+                this, halted::set, (_, _) -> "nowhere", ReplaceableParts.standard()));
         node.start(() -> {
         });
         runAll(disk);
@@ -135,9 +138,9 @@ class OlderSnapshotTest implements Loop, Transport {
     @Test
     void linearizableReadNeverSeesTheOlderSnapshot() {
         var senderTables = new MemoryStorage();
-        var machine = new Machine(senderTables, NoCalls.TABLE, LegacyRules.ALL);
+        var machine = new Machine(senderTables, NoCalls.TABLE);
         machine.skip(1);
-        machine.skip(2);
+        machine.apply(2, LOG.getFirst().payload());
         machine.apply(3, LOG.get(1).payload());
 
         receive(FIRST, new Message.SnapshotOffer(1, new Position(1, 3)));

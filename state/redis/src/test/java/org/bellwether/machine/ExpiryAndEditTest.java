@@ -1,4 +1,4 @@
-package org.bellwether.legacy;
+package org.bellwether.machine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -37,11 +37,6 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
-import org.bellwether.machine.CommandCodec;
-import org.bellwether.machine.Machine;
-import org.bellwether.machine.MachineReads;
-import org.bellwether.machine.Payload;
-import org.bellwether.machine.call.NoCalls;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
@@ -56,20 +51,13 @@ class ExpiryAndEditTest {
     private static final Bytes L = Bytes.utf8("l");
     private static final long NOW = 1_000_000;
 
-    private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage, NoCalls.TABLE, LegacyRules.ALL);
-    private long index;
+    private final LeadingMachine leader = new LeadingMachine(RulesVersion.NEWEST, 1);
+    private final MemoryStorage storage = leader.tables;
+    private final Machine machine = leader.machine;
     private long now = NOW;
 
-    ExpiryAndEditTest() {
-        machine.apply(++index, Payload.upgrade(RulesVersion.NEWEST, new Stamp(1, 1)));
-    }
-
     private Outcome apply(Command command) {
-        return machine
-                .apply(++index,
-                        Payload.of(new Stamp(now, now), List.of(CommandCodec.encode(command))))
-                .getFirst();
+        return leader.writeAll(new Stamp(now, now), command).getFirst();
     }
 
     private Result result(Command command) {
@@ -122,18 +110,6 @@ class ExpiryAndEditTest {
         return keys;
     }
 
-    // Versions of the rules.
-
-    @Test
-    void commandThatNeedsNewerRulesIsRefused() {
-        var outcomes = new Machine(new MemoryStorage(), NoCalls.TABLE, LegacyRules.ALL).apply(1,
-                Payload.of(new Stamp(1, 0),
-                        List.of(CommandCodec.encode(new Command.SetLeaseReads(true)))));
-        var released = new Refusal.Conflict("this needs version 3 of the cluster's rules, and"
-                + " version 1 is in effect: once every node runs the new program, `bell upgrade`"
-                + " changes that");
-        assertEquals(List.of(new Outcome.Refused(released)), outcomes);
-    }
 
     // Puts and deletes.
 
@@ -257,14 +233,13 @@ class ExpiryAndEditTest {
         put(L, "w", new Expiry.In(50));
         long revision = storage.revision().number();
         var due = List.of(K, L, Bytes.utf8("none"));
-        assertTrue(machine.apply(++index, Payload.expiredKeys(new Stamp(NOW + 9, NOW + 9), due))
-                .isEmpty());
+        leader.removeDue(new Stamp(NOW + 9, NOW + 9), due);
         assertEquals(2, storage.metadata().keys(), "too early");
-        machine.apply(++index, Payload.expiredKeys(new Stamp(NOW + 10, NOW + 10), due));
+        leader.removeDue(new Stamp(NOW + 10, NOW + 10), due);
         assertEquals(1, storage.metadata().keys());
         assertEquals("w", get(L));
         assertEquals(revision + 1, storage.revision().number());
-        machine.apply(++index, Payload.expiredKeys(new Stamp(NOW + 10, NOW + 10), due));
+        leader.removeDue(new Stamp(NOW + 10, NOW + 10), due);
         assertEquals(revision + 1, storage.revision().number());
     }
 

@@ -1,14 +1,12 @@
-package org.bellwether.legacy;
+package org.bellwether.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,29 +22,23 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
-import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.CommandCodec;
-import org.bellwether.machine.Machine;
-import org.bellwether.machine.Payload;
-import org.bellwether.machine.call.NoCalls;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.junit.jupiter.api.Test;
 
 class MachineTest {
+    private static final Stamp NOW = new Stamp(LeadingMachine.START_MILLIS,
+ LeadingMachine.START_MILLIS);
     private static final Bytes K = Bytes.utf8("k");
     private static final Bytes L = Bytes.utf8("l");
 
-    private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage, NoCalls.TABLE, LegacyRules.ALL);
-    private long index;
+    private final LeadingMachine leader = new LeadingMachine();
+    private final MemoryStorage storage = leader.tables;
+    private final Machine machine = leader.machine;
 
     private List<Outcome> apply(Command... commands) {
-        var encoded = new ArrayList<byte[]>();
-        for (var command : commands)
-            encoded.add(CommandCodec.encode(command));
-        return machine.apply(++index, Payload.of(new Stamp(1, 0), encoded));
+        return leader.writeAll(NOW, commands);
     }
 
     private static Bytes value(int number) {
@@ -63,20 +55,6 @@ class MachineTest {
 
     private static Outcome failed(Versioned current, long at) {
         return new Outcome.Refused(new Refusal.ConditionFailed(current, new Revision(at)));
-    }
-
-    @Test
-    void transactionRefusesTheStepsBehindFourMegabytesOfValues() {
-        apply(new Command.Put(K, Bytes.wrap(new byte[1 << 20])));
-        var steps = new ArrayList<Step>(Collections.nCopies(5, new Read.Get(K)));
-        steps.add(new Command.Put(L, L));
-        var applied = (Outcome.Applied) apply(new Command.Transaction(List.of(), steps)).getFirst();
-        var outcomes = ((Result.Steps) applied.result()).outcomes();
-        assertInstanceOf(Outcome.Applied.class, outcomes.get(3));
-        assertEquals(
-                new Outcome.Refused(new Refusal.OverLimit("answer", 5 << 20, 4 << 20, "bytes")),
-                outcomes.getLast());
-        assertNull(storage.get(L));
     }
 
     @Test
@@ -108,7 +86,6 @@ class MachineTest {
         apply(new Put(K, value(2), Condition.ABSENT));
         apply(new Command.Batch(List.of(new Delete(L))));
         assertEquals(new Revision(1), storage.revision());
-        assertEquals(4, storage.appliedIndex());
     }
 
     @Test
@@ -168,7 +145,6 @@ class MachineTest {
 
     @Test
     void entriesMustBeAppliedInOrderWithoutGaps() {
-        machine.skip(1);
         assertThrows(IllegalStateException.class, () -> machine.skip(1));
         assertThrows(IllegalStateException.class, () -> machine.skip(3));
         machine.skip(2);
@@ -178,8 +154,8 @@ class MachineTest {
     @Test
     void malformedPayloadChangesNothing() {
         assertThrows(IllegalArgumentException.class,
-                () -> machine.apply(1, new byte[]{0, 0, 0, 1, 9}));
-        assertEquals(0, storage.appliedIndex());
+                () -> machine.apply(2, new byte[]{0, 0, 0, 1, 9}));
+ assertEquals(1, storage.appliedIndex());
     }
 
     /// Compares thousands of commands with a simple model.
@@ -187,25 +163,20 @@ class MachineTest {
     void randomCommandsHaveTheSameEffectAsInAModel() {
         for (long seed = 0; seed < 60; seed++) {
             var random = new SplittableRandom(seed);
-            var stateOne = new MemoryStorage();
-            var one = new Machine(stateOne, NoCalls.TABLE, LegacyRules.ALL);
-            var stateTwo = new MemoryStorage();
-            var two = new Machine(stateTwo, NoCalls.TABLE, LegacyRules.ALL);
+            var one = new LeadingMachine();
             var model = new Model();
             for (long entry = 1; entry <= 100; entry++) {
-                var encoded = new ArrayList<byte[]>();
-                var expected = new ArrayList<Outcome>();
+                var commands = new ArrayList<Command>();
+ var expected = new ArrayList<Outcome>();
                 for (int i = random.nextInt(5); i >= 0; i--) {
                     var command = command(random, model.revision);
-                    encoded.add(CommandCodec.encode(command));
+                    commands.add(command);
                     expected.add(model.perform(command));
                 }
-                var payload = Payload.of(new Stamp(1, 0), encoded);
-                assertEquals(expected, one.apply(entry, payload), "seed " + seed);
-                two.apply(entry, payload);
+                assertEquals(expected, one.writeAll(NOW, commands.toArray(Command[]::new)),
+ "seed " + seed);
             }
-            assertEquals(model.table, contents(stateOne), "seed " + seed);
-            assertEquals(contents(stateOne), contents(stateTwo), "seed " + seed);
+            assertEquals(model.table, contents(one.tables), "seed " + seed);
         }
     }
 

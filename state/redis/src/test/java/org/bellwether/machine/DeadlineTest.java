@@ -1,4 +1,4 @@
-package org.bellwether.legacy;
+package org.bellwether.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -15,11 +15,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.machine.CommandCodec;
-import org.bellwether.machine.Machine;
-import org.bellwether.machine.MachineReads;
-import org.bellwether.machine.Payload;
-import org.bellwether.machine.call.NoCalls;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
@@ -32,11 +27,13 @@ class DeadlineTest {
     private static final Bytes DURATION = Bytes.utf8("duration");
     private static final long NOW = 1_700_000_000_000L;
 
-    private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage, NoCalls.TABLE, LegacyRules.ALL);
+    private final LeadingMachine leader = new LeadingMachine(RulesVersion.V3, NOW);
+    private final MemoryStorage storage = leader.tables;
+    private final Machine machine = leader.machine;
     private Stamp now = new Stamp(NOW, NOW);
 
     private Outcome apply(Command command) {
+        if (!machine.isBelowFloor()) return leader.writeAll(now, command).getFirst();
         return machine.apply(storage.appliedIndex() + 1,
                 Payload.of(now, List.of(CommandCodec.encode(command)))).getFirst();
     }
@@ -58,7 +55,7 @@ class DeadlineTest {
 
     private void pass(long elapsed, long date) {
         now = new Stamp(now.elapsedMillis() + elapsed, now.dateMillis() + date);
-        machine.apply(storage.appliedIndex() + 1, Payload.expiredKeys(now, List.of()));
+        leader.removeDue(now, List.of());
     }
 
     private @Nullable Long expiry(Bytes key) {
@@ -90,7 +87,7 @@ class DeadlineTest {
         assertNull(expiry(DATE));
         assertEquals(NOW + 1_000, storage.metadata().stamp().dateMillis(),
                 "its row is still there");
-        machine.apply(storage.appliedIndex() + 1, Payload.expiredKeys(now, List.of(DATE)));
+        leader.removeDue(now, List.of(DATE));
         pass(0, 0);
         assertEquals(NOW, storage.metadata().stamp().dateMillis());
         assertNull(expiry(DATE));
@@ -175,8 +172,6 @@ class DeadlineTest {
         assertEquals(NOW + Limits.LIFETIME_MILLIS_MAX, expiry(DURATION));
         var far = new Command.Put(DATE, DATE, Condition.ALWAYS, new Expiry.At(Long.MAX_VALUE),
                 false);
-        assertEquals(4, RulesVersion.neededBy(new Command.Transaction(List.of(), List.of(far))));
-        assertEquals(1, RulesVersion.neededBy(new Command.Put(DATE, DATE)));
     }
 
     @Test

@@ -1,0 +1,51 @@
+package org.bellwether.node;
+
+import java.util.List;
+import java.util.UUID;
+import org.bellwether.api.NodeId;
+import org.bellwether.node.loop.BrokenInvariantException;
+import org.bellwether.node.loop.InvariantChecks;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.PeerMessage;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.api.Test;
+
+class PeerVersionsTest {
+    private static final NodeId PEER = new NodeId(new UUID(7, 1));
+    private static final NodeId OTHER = new NodeId(new UUID(7, 2));
+    private static final PeerMessage PING = new PeerMessage.Ping(1);
+
+    private static PeerVersions at(int version) {
+        return new PeerVersions(new InvariantChecks(true, _ -> {}), () -> version);
+    }
+
+    @Test
+    void belowTheFloorAPeerGetsAllMessagesOnlyWhileItIsKnownToReadThem() {
+        var versions = at(RulesVersion.V8);
+        assertFalse(versions.received(PEER, new PeerMessage.Report(RulesVersion.V8, null)));
+        assertFalse(versions.received(PEER, PING));
+        assertFalse(versions.maySend(PEER, PING));
+        assertTrue(versions.maySend(PEER, new PeerMessage.Report(RulesVersion.NEWEST, null)));
+
+        assertTrue(versions.received(PEER, new PeerMessage.Report(RulesVersion.FLOOR, null)));
+        assertTrue(versions.maySend(PEER, PING));
+        assertFalse(versions.maySend(OTHER, PING));
+        assertTrue(versions.received(OTHER, new PeerMessage.ClockRequest(1)));
+        assertTrue(versions.maySend(OTHER, PING));
+
+        versions.disconnected(PEER);
+        assertFalse(versions.maySend(PEER, PING));
+    }
+
+    @Test
+    void messageOfALaterVersionFailsTheCheck_unlessAPeerHasSentOne() {
+        var versions = at(RulesVersion.FLOOR);
+        var answer = new PeerMessage.WantedWrites(1, 1, List.of());
+        assertThrows(BrokenInvariantException.class, () -> versions.maySend(PEER, answer));
+
+        assertFalse(versions.received(PEER, new PeerMessage.LateForward(1, 1)));
+        assertTrue(versions.maySend(PEER, answer));
+    }
+}
