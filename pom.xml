@@ -20,6 +20,7 @@
     <module>api</module>
     <module>state/lua</module>
     <module>state/fields</module>
+    <module>store</module>
     <module>state/storage</module>
     <module>state/storage-rocksdb</module>
     <module>state/machine</module>
@@ -35,6 +36,8 @@
     <module>server</module>
     <module>embedded</module>
     <module>simulation</module>
+    <module>serve</module>
+    <module>standin</module>
     <module>cli</module>
     <module>tests</module>
     <module>bench</module>
@@ -271,6 +274,21 @@
       <dependency>
         <groupId>org.bellwether</groupId>
         <artifactId>bellwether-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-standin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-serve</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-store</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -201,7 +201,6 @@ run_bell() { # JDK JAR ARGUMENT …
       # shellcheck disable=SC2046,SC2086 # flags are words
       BELLWETHER_NODE_FLAGS+=" $(initial_heap_flag $(heap_flag "$jdk" "$jar" --storage rocksdb --config '') $BELLWETHER_NODE_FLAGS)"
       ;;
-    simulate) flags="$common_flags -XX:+UseParallelGC $user" cache="" ;;
     # It holds values of 32 MiB, and the names of the keys that it must compare again.
     import | export) flags="$common_flags $aot_quiet -XX:+UseSerialGC -Xmx512m --sun-misc-unsafe-memory-access=allow $user" ;;
     recover | restore | check) flags="$large" ;;

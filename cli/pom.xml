@@ -13,44 +13,11 @@
   <dependencies>
     <dependency>
       <groupId>org.bellwether</groupId>
-      <artifactId>bellwether-api</artifactId>
+      <artifactId>bellwether-serve</artifactId>
     </dependency>
     <dependency>
       <groupId>org.bellwether</groupId>
-      <artifactId>bellwether-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bellwether</groupId>
-      <artifactId>bellwether-archive</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bellwether</groupId>
-      <artifactId>bellwether-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bellwether</groupId>
-      <artifactId>bellwether-etcd</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bellwether</groupId>
-      <artifactId>bellwether-console</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.bellwether</groupId>
-      <artifactId>bellwether-simulation</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <artifactId>bellwether-standin</artifactId>
     </dependency>
   </dependencies>
   <build>

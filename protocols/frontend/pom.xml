@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
       <artifactId>bellwether-storage</artifactId>
     </dependency>
     <dependency>

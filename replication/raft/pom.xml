@@ -25,5 +25,9 @@
       <groupId>org.bellwether</groupId>
       <artifactId>bellwether-fields</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-store</artifactId>
+    </dependency>
   </dependencies>
 </project>

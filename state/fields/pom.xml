@@ -10,7 +10,7 @@
   </parent>
   <artifactId>bellwether-fields</artifactId>
   <name>Bellwether · fields</name>
-  <description>The parts of requests, and the encoding of numbers, bytes and outcomes in log entries, rows and messages.</description>
+  <description>The encoding of numbers, bytes and outcomes in log entries, rows and messages.</description>
   <properties>
     <repository.root>../..</repository.root>
     <maven.deploy.skip>false</maven.deploy.skip>

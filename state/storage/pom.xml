@@ -27,6 +27,10 @@
       <artifactId>bellwether-fields</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-store</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -1,6 +1,5 @@
 package org.bellwether.api;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.lang.invoke.MethodHandles;
@@ -55,12 +54,6 @@ public final class Bytes implements Comparable<Bytes> {
     /// Decodes the bytes as UTF-8. Malformed parts become `U+FFFD`.
     public String toUtf8() {
         return new String(array, UTF_8);
-    }
-
-    /// Whether the bytes are this ASCII word, in upper or lower case.
-    boolean isWord(String word) {
-        return array.length == word.length()
-                && new String(array, ISO_8859_1).equalsIgnoreCase(word);
     }
 
     /// Returns the number of bytes.

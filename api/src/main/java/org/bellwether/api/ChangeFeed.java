@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 
 /// The changes that this node applies.
 ///
-/// *Threads.* As in [KeyValueStore]: everything is called on the node's event loop.
+/// *Threads.* Everything is called on the node's event loop.
 /// *Order.* The order of the log. Every node reports the same changes in the same order, as soon as it has applied
 /// them. Changes that are applied while there is no follower are not reported.
 public interface ChangeFeed {

@@ -415,8 +415,8 @@ public sealed interface Command extends StoreRequest
 
     /// Commands and reads that are performed in order, with no other request in between, if no watched key has changed.
     /// Each step sees the changes of the steps before it. If a step is refused, the other steps are still performed. The
-    /// response is [Result.Steps], or [Refusal.ConditionFailed] if a watched key has changed. From
-    /// version 7 of the cluster's rules on, all changes share one revision.
+    /// response is [Result.Steps], or [Refusal.ConditionFailed] if a watched key has changed. All
+    /// changes share one revision.
     record Transaction(List<Watch> watches, List<Step> steps) implements Command {
         public Transaction {
             watches = List.copyOf(watches);
@@ -504,7 +504,7 @@ public sealed interface Command extends StoreRequest
     }
 
     /// A script, which chooses its commands from what it reads. The leader runs it with its
-    /// [ProgramRunner], and replicates its changes as one atomic write, so replicas do not run the
+    /// script runner, and replicates its changes as one atomic write, so replicas do not run the
     /// script. The response is [Result.Output].
     record Program(Bytes code) implements Command {
         public Program {

@@ -34,8 +34,7 @@ public sealed interface Condition {
     /// The key does not exist (HTTP's `If-None-Match: *`, Redis's `NX`).
     record Absent() implements Condition {}
 
-    /// Like [Absent], but a refusal leaves out the bytes of the key's value, which can be long. It
-    /// needs cluster version 8.
+    /// Like [Absent], but a refusal leaves out the bytes of the key's value, which can be long.
     record Vacant() implements Condition {}
 
     /// The key exists, at any revision (HTTP's `If-Match: *`, Redis's `XX`).

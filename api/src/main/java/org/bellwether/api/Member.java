@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param peer  address for the other nodes
 /// @param http  address for HTTP clients
 /// @param resp  addresses for Redis clients; none if the node has not announced them yet
-/// @param placement its zone and duty. Only [ClusterView] and [NodeView] always report it
+/// @param placement its zone and duty. Only [ClusterView] always reports it
 /// @param replaces  the lost voter whose vote this learner is about to take over, or null
 public record Member(NodeId id, String name, boolean voter, Address peer, Address http,
         RespAddresses resp, Placement placement, @Nullable NodeId replaces) {

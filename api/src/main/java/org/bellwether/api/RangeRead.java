@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads one page of the strings in a range, in the order of their keys. The response is
 /// [Result.Range]. A page ends at [#limit] and at [Limits#LISTING_PAGE_BYTES_MAX]. To get all pages
-/// of one revision, use [#at], or a [Listing].
+/// of one revision, use [#at].
 ///
 /// A key whose history is kept is shown up to the revision that removes it, even if it has expired
 /// before. So each revision has one content.

@@ -94,8 +94,7 @@ public sealed interface Read extends StoreRequest
         }
     }
 
-    /// Like [Describe], but the response is [Result.Described] for every value above 64 bytes. In a
-    /// transaction it needs cluster version 8.
+    /// Like [Describe], but the response is [Result.Described] for every value above 64 bytes.
     record Inspect(Bytes key) implements Plain {
         public Inspect {
             Objects.requireNonNull(key, "key");
@@ -218,7 +217,7 @@ public sealed interface Read extends StoreRequest
         }
     }
 
-    /// A script that only reads. The node that is asked runs it with its [ProgramRunner], on one
+    /// A script that only reads. The node that is asked runs it with its script runner, on one
     /// state of the keys. The response is [Result.Output].
     record Program(Bytes code) implements Read {
         public Program {

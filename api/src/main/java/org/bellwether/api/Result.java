@@ -279,7 +279,7 @@ public sealed interface Result {
         }
     }
 
-    /// The output of the [ProgramRunner], or the reply to a [StoreCall].
+    /// The output of a script, or the reply to a [StoreCall].
     record Output(Bytes bytes) implements Result {
         @Override
         public long valueBytes() {

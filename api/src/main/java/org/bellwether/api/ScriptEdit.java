@@ -4,8 +4,8 @@ import java.util.Objects;
 
 /// **Internal:** not for applications.
 ///
-/// A change of the scripts and functions that clients have loaded. From version 5 of the rules on,
-/// the tables hold them as one string of bytes, which only programs that serve clients understand.
+/// A change of the scripts and functions that clients have loaded.
+/// The tables hold them as one string of bytes, which only programs that serve clients understand.
 /// Deleting all keys keeps it.
 ///
 /// As a command, its response is [Result.Done]. It takes no revision. Another change in the meantime

@@ -97,7 +97,7 @@ public enum Setting {
         AT_ONCE, AT_COMMIT
     }
 
-    Setting( Effect effect, String defaultValue, UnaryOperator<String> parser) {
+    Setting(Effect effect, String defaultValue, UnaryOperator<String> parser) {
         this.effect = effect;
         this.defaultValue = defaultValue;
         this.parser = parser;

@@ -32,7 +32,8 @@ public record StoreCall(RedisSignature signature, List<Bytes> arguments, boolean
         return signature.keyUse(arguments);
     }
 
-    long bytes() {
+    /// Returns the size of the arguments.
+    public long bytes() {
         return arguments instanceof LazyList<?> it ? it.bytes(this::countBytes) : countBytes();
     }
 

@@ -14,7 +14,7 @@ public sealed interface Upload extends Command {
     Refusal.Conflict INCOMPLETE = new Refusal.Conflict("earlier pieces of the value are missing");
 
     /// Stores a part of a value that no key has yet. It can be repeated, and takes no revision. The response is [Result.Done].
-    /// From version 6 of the rules on, an empty piece deletes all pieces of its value.
+    /// An empty piece deletes all pieces of its value.
     ///
     /// @param id     the same for all pieces of one value
     /// @param offset all bytes before it must be stored
@@ -66,7 +66,7 @@ public sealed interface Upload extends Command {
         public @Nullable Refusal check(Limits limits) {
             var refusal = Limits.checkDatabase(database);
             if (refusal == null) refusal = put.check(limits);
-            // The limits of version 5 let large values be whole, but a single put is still
+            // The limits for writes let large values be whole, but a single put is still
             // uploaded.
             int wholeBytesMax = limits.isForLeader() ? 0 : limits.valueBytesMax();
             if (refusal == null && length <= wholeBytesMax)

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// @param created  revision of the write that created the key
 /// @param modified revision of the write that last set it; HTTP's `ETag`
 /// @param version  number of writes since the key was created; 1 for the write that created it
-/// @param expires  when the key expires, in milliseconds since 1970 by [KeyValueStore#clusterMillis]; [#NEVER] if it does
+/// @param expires  when the key expires, in milliseconds since 1970 by the cluster's clock; [#NEVER] if it does
 ///                 not expire. It moves with that clock if the key expires after a duration. Storages contain deadlines
 ///                 instead, and these can be negative
 public record Versioned(Bytes value, Revision created, Revision modified, long version,
@@ -26,7 +26,7 @@ public record Versioned(Bytes value, Revision created, Revision modified, long v
         return expires == NEVER ? null : Instant.ofEpochMilli(expires);
     }
 
-    /// Whether the key has expired at this time of [KeyValueStore#clusterMillis].
+    /// Whether the key has expired at this time of the cluster's clock.
     public boolean isExpiredAt(long stamp) {
         return expires != NEVER && expires <= stamp;
     }

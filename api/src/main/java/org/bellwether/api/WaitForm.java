@@ -2,7 +2,7 @@ package org.bellwether.api;
 
 /// **Internal:** not for applications.
 ///
-/// The arguments of a command that can wait for data, in a [WaitingCall].
+/// The arguments of a command that can wait for data.
 public enum WaitForm {
     /// The command never waits.
     NONE,

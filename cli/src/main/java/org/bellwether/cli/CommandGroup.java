@@ -67,7 +67,7 @@ record CommandGroup(String heading, List<Class<?>> commands) {
             of("Back up and repair", BackupsCommand.class, BackupCommand.class,
                     RestoreCommand.class, VerifyCommand.class, CheckCommand.class,
                     RecoverCommand.class),
-            of("Other commands", CompletionCommand.class, SimulateCommand.class,
+            of("Other commands", CompletionCommand.class,
                     VersionCommand.class, KubernetesCommand.class,
                     RehearseCommand.class, ManPagesCommand.class));
 

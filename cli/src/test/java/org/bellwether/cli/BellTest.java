@@ -22,7 +22,7 @@ class BellTest {
             "events", "leave", "remove", "transfer", "voters", "lease", "upgrade", "backup",
             "restore",
             "check",
-            "recover", "verify", "simulate", "version"};
+            "recover", "verify", "version"};
 
     @Test
     void helpListsAllVisibleCommands() {

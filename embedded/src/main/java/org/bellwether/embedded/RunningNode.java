@@ -8,7 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.KeyValueClient;
-import org.bellwether.api.StoreFutures;
+import org.bellwether.store.StoreFutures;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;

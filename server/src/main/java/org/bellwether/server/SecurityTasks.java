@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.bellwether.api.ClusterEvent;
+import org.bellwether.store.ClusterEvent;
 import org.bellwether.frontend.security.AuditLog;
 import org.bellwether.frontend.security.AuditRecord;
 import org.bellwether.frontend.security.ClusterSecurity;

@@ -1,6 +1,6 @@
 package org.bellwether.server;
 
-import org.bellwether.api.NodeView;
+import org.bellwether.store.NodeView;
 import org.bellwether.server.folder.SecondClusterException;
 import org.bellwether.server.start.StartDecision;
 import org.bellwether.server.transport.Claim;
@@ -23,14 +23,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
 import org.bellwether.api.ChangeFeed;
-import org.bellwether.api.ClusterEvent;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.Member;
 import org.bellwether.api.RemovedException;
-import org.bellwether.api.StoreFutures;
+import org.bellwether.store.StoreFutures;
 import org.bellwether.archive.backups.BackupChecks;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.backups.BackupService;
@@ -155,7 +155,8 @@ public final class Server implements AutoCloseable {
                         RulesVersion.NEWEST,
                         config.limits(),
                         config.memory().commandBytes()), folder.storage()),
-                transport, this::halted, new WrongTablesFolder(config.dir()), ReplaceableParts.standard()));
+                transport, this::halted, new WrongTablesFolder(config.dir()),
+                ReplaceableParts.standard()));
         loops.onError(this::haltAfter);
         this.store = node.store();
         var cluster = folder.cluster();

@@ -1,23 +1,28 @@
 package org.bellwether.server;
 
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.store.HistoryState;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.api.Settings;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
-import org.bellwether.api.Backup;
+import org.bellwether.store.Backup;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.ClusterEvent;
+import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
-import org.bellwether.api.Comparison;
+import org.bellwether.store.Comparison;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Listing;
+import org.bellwether.store.Listing;
 import org.bellwether.api.Member;
-import org.bellwether.api.NodeView;
+import org.bellwether.store.NodeView;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
@@ -30,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 record WaitingStore(Member self, Limits limits, String reason) implements KeyValueStore {
     private static final ClusterId NO_CLUSTER = new ClusterId(new UUID(0, 0));
 
-    private Outcome refusal() {
+    private Outcome.Overloaded refusal() {
         return new Outcome.Overloaded(Busy.NOT_READY, reason);
     }
 
@@ -51,9 +56,6 @@ record WaitingStore(Member self, Limits limits, String reason) implements KeyVal
             Consumer<? super Listing> opened, Consumer<? super Outcome> refused) {
         refused.accept(refusal());
     }
-
-    @Override
-    public void expect(List<Bytes> keys) {}
 
     @Override
     public @Nullable Backup backup() {
@@ -85,5 +87,50 @@ record WaitingStore(Member self, Limits limits, String reason) implements KeyVal
     @Override
     public long clusterMillis() {
         return System.currentTimeMillis();
+    }
+
+    @Override
+    public @Nullable Backup backupWithCaKeys() {
+        return null;
+    }
+
+    @Override
+    public Outcome.Overloaded backupRefusal() {
+        return refusal();
+    }
+
+    @Override
+    public long stalledNanos() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public @Nullable KeyStatistics statistics() {
+        return null;
+    }
+
+    @Override
+    public SecurityRecord security() {
+        return SecurityRecord.NONE;
+    }
+
+    @Override
+    public Settings settings() {
+        return Settings.DEFAULT;
+    }
+
+    @Override
+    public Limits writeLimits() {
+        return limits();
+    }
+
+    @Override
+    public HistoryState historyOf(KeyRange range) {
+        return HistoryState.FORBIDDEN;
+    }
+
+    @Override
+    public boolean isLeaseOf(long id, String user) {
+        return false;
     }
 }

@@ -1,5 +1,6 @@
 package org.bellwether.http;
 
+import org.bellwether.store.NodeLimits;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -231,13 +232,13 @@ class ListingHttpTest {
             for (var key : List.of("a", "b"))
                 server.put("/v1/kv/" + key, key);
             var oldest = "cursor=" + list(server, "limit=1").next;
-            for (int i = 0; i < Limits.LISTINGS_MAX; i++) {
+            for (int i = 0; i < NodeLimits.LISTINGS_MAX; i++) {
                 // Neither a complete listing nor a HEAD request takes a place.
                 list(server, "");
                 server.send("HEAD", "/v1/kv?limit=1", "", it -> it);
                 assertEquals(1, list(server, oldest).items.size());
             }
-            for (int i = 0; i < Limits.LISTINGS_MAX; i++)
+            for (int i = 0; i < NodeLimits.LISTINGS_MAX; i++)
                 list(server, "limit=1");
             refuse(server, 410, oldest, "\"code\":\"cursor_gone\"");
             refuse(server, 410, oldest, "a request without cursor starts a new one");

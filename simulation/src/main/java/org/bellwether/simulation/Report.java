@@ -35,7 +35,7 @@ public record Report(long seed, String plan, @Nullable String violation,
         if (violation != null) {
             text.append("the last ").append(lines.size()).append(" of them:\n");
             lines.forEach(line -> text.append("  ").append(line).append('\n'));
-            text.append("replay: ./bell simulate --seed ").append(seed)
+            text.append("replay: build/simulate --seed ").append(seed)
                     .append(" --seeds 1 --trace\n");
         }
         return text.toString();

@@ -122,8 +122,8 @@ public final class Simulation {
                 .bootstrapEntry();
         this.network = new SimulatedNetwork(world, chance.split(), plan.weather(), ids);
         var firstEntries = plan.versions().firstEntries(bootstrap,
- SimulatedLoop.Clock.trueMillis(world));
- this.invariants = new Invariants(world, ids, plan.nodes(), firstEntries, wiring.blind());
+                SimulatedLoop.Clock.trueMillis(world));
+        this.invariants = new Invariants(world, ids, plan.nodes(), firstEntries, wiring.blind());
         var newcomers = chance.split();
         long[] made = {plan.nodes()};
         var site = new SimulatedNode.Environment(world, network, invariants, wiring, plan.config(),

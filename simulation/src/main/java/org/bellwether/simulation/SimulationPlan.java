@@ -1,5 +1,6 @@
 package org.bellwether.simulation;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.List;
 import org.bellwether.api.Limits;
@@ -110,7 +111,7 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
     /// real clock would make a run depend on more than its seed.
     static Slicing slicing(Chance chance, @Nullable Scenario scenario) {
         return chance.percent(50) || scenario != null && scenario.has(Option.DEFAULT_SETTINGS)
-                ? new Slicing(Limits.TURN_CALL_STEPS, 1_000, Duration.ofMinutes(1), 16 * KIB)
+                ? new Slicing(NodeLimits.TURN_CALL_STEPS, 1_000, Duration.ofMinutes(1), 16 * KIB)
                 : new Slicing(150, 3, Duration.ofMinutes(1), 96);
     }
 

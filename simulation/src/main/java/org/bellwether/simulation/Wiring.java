@@ -1,9 +1,9 @@
 package org.bellwether.simulation;
 
+import org.bellwether.store.RedisStore;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.log.LogStore;
 import org.bellwether.node.RaftFactory;
 import org.bellwether.node.ReplaceableParts;
@@ -146,7 +146,7 @@ public record Wiring(RaftFactory raftFactory, Supplier<ChecksumQuorum> checksumQ
     }
 
     @Override
-    public ProgramRunner newScriptRunner(KeyValueStore node, ProgramRunner ofRedis) {
+    public ProgramRunner newScriptRunner(RedisStore node, ProgramRunner ofRedis) {
         return language == null ? CommandScripts.before(ofRedis) : language.newRunner(node);
     }
 }

@@ -8,7 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Placement;
 import org.bellwether.api.Placement.Duty;
 import org.bellwether.simulation.Scenario.Option;

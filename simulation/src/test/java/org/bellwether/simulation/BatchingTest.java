@@ -13,7 +13,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.jobs.PopTracker;
 import org.bellwether.jobs.PopTracker.TrackedPop;
 import org.bellwether.jobs.ReplySocket;

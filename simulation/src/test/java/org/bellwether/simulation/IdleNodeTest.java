@@ -19,7 +19,7 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.jobs.PopTracker;
 import org.bellwether.jobs.ReplySocket;
 import org.bellwether.raft.Message;

@@ -9,7 +9,7 @@ import java.util.function.IntConsumer;
 record PatchedBug(PlantedBug bug, Path file, String right, String wrong) {
 
     private static final Path ORDER = Path
-            .of("../state/fields/src/main/java/org/bellwether/request/RequestOrder.java");
+            .of("../store/src/main/java/org/bellwether/request/RequestOrder.java");
 
     static final List<PatchedBug> ALL = List.of(
             new PatchedBug(

@@ -36,11 +36,13 @@ final class RolloutScenarios {
     private static void failBelowFloor(ScriptedCluster cluster) {
         var first = new CompletableFuture<Integer>();
         cluster.network.intercept((from, _, message) -> {
-            if (first.isDone() || !(message instanceof PeerMessage.Consensus(Message.Append append)))
+            if (first.isDone()
+                    || !(message instanceof PeerMessage.Consensus(Message.Append append)))
                 return message;
             for (var entry : append.entries()) {
                 if (entry.kind() != Entry.Kind.COMMANDS) continue;
-                if (Payload.isUpgrade(entry.payload())) first.complete(from);
+                if (Payload.isUpgrade(entry.payload()))
+                    first.complete(from);
                 else if (!Payload.isMarker(entry.payload()))
                     cluster.world.violated("a write precedes the marker");
             }

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Command;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.simulation.Scenario.Option;
 import org.bellwether.simulation.world.World;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.simulation.world.World;

@@ -3,7 +3,7 @@ package org.bellwether.archive.backups;
 import java.io.IOException;
 import java.time.Duration;
 import org.bellwether.api.ClusterId;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.store.ArchiveLocation;

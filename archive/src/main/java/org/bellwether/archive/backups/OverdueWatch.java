@@ -1,7 +1,7 @@
 package org.bellwether.archive.backups;
 
 import java.time.Duration;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.archive.backups.BackupNote.Field;
 
 /// Notes an error when writes wait too long for their upload. Every node does this, because an uploader

@@ -1,5 +1,14 @@
 package org.bellwether.bench.micro;
 
+import java.util.Collections;
+import java.util.stream.IntStream;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.MutationPayload;
+import org.bellwether.machine.mutation.Journal;
+import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.request.RulesVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,9 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Command;
 import org.bellwether.disk.FolderDisk;
-import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.redis.RedisCommands;
@@ -33,7 +40,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// Encodes commands, and applies entries of 50 puts to the tables. Results are per put.
+/// Encodes mutations, and applies entries of 50 puts to the tables. Results are per put.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -41,6 +48,8 @@ public class ApplyBenchmark {
     private static final int BATCH = 50;
     private static final int KEYS = 10_000;
     private static final Bytes VALUE = Bytes.utf8("v".repeat(128));
+
+    private static final Stamp NOW = new Stamp(1, 1);
 
     @Param({"memory", "rocksdb"})
     private String storageKind = "";
@@ -52,8 +61,14 @@ public class ApplyBenchmark {
     private @Nullable Machine machine;
     private long index;
 
-    private static Command put(int number) {
-        return new Command.Put(Bytes.utf8("key:%012d".formatted(number % KEYS)), VALUE);
+    private static byte[] entryOf(List<Bytes> keys) {
+        var journal = new Journal(Limits.DEFAULT.valueBytesMax());
+        for (var key : keys) {
+            journal.add(
+                    new Mutation.Put(new Location(0, key), VALUE, Versioned.NEVER, true, false));
+            journal.add(new Mutation.Advance());
+        }
+        return MutationPayload.whole(NOW, journal.pieces());
     }
 
     @Setup(Level.Iteration)
@@ -69,13 +84,12 @@ public class ApplyBenchmark {
         }
         storage = opened;
         machine = new Machine(opened, RedisCommands.ALL);
-        index = 0;
+        index = 1;
+        machine.apply(index, Payload.upgrade(RulesVersion.NEWEST, NOW));
         payloads.clear();
         for (int from = 0; from < KEYS; from += BATCH) {
-            var commands = new ArrayList<byte[]>();
-            for (int i = from; i < from + BATCH; i++)
-                commands.add(CommandCodec.encode(put(i)));
-            payloads.add(Payload.of(new Stamp(1, 0), commands));
+            payloads.add(entryOf(IntStream.range(from, from + BATCH)
+                    .mapToObj(i -> Bytes.utf8("key:%012d".formatted(i))).toList()));
         }
     }
 
@@ -100,9 +114,6 @@ public class ApplyBenchmark {
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public Object encode() {
-        var commands = new ArrayList<byte[]>(BATCH);
-        for (int i = 0; i < BATCH; i++)
-            commands.add(CommandCodec.encode(new Command.Put(VALUE, VALUE)));
-        return Payload.of(new Stamp(1, 0), commands);
+        return entryOf(Collections.nCopies(BATCH, VALUE));
     }
 }

@@ -70,10 +70,10 @@ public final class QueuesCommand implements Runnable {
 
     /// Names the busiest queues that could lose jobs, if the report has any.
     static void warnOfRisk(Map<?, ?> report) {
-        
-            warnOfRisk(report, false, advice(report));
-            warnOfRisk(report, true, "redelivery is on, but cannot keep a pop that also writes"
-                    + " another key or exceeds a limit (see docs/redelivery.md)");
+
+        warnOfRisk(report, false, advice(report));
+        warnOfRisk(report, true, "redelivery is on, but cannot keep a pop that also writes"
+                + " another key or exceeds a limit (see docs/redelivery.md)");
     }
 
     private static String advice(Map<?, ?> report) {

@@ -1,5 +1,6 @@
 package org.bellwether.cli.moving;
 
+import org.bellwether.cli.client.ExportFile;
 import org.jspecify.annotations.Nullable;
 import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.redis.dump.RdbOmission;

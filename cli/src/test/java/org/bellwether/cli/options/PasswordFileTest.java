@@ -1,5 +1,6 @@
 package org.bellwether.cli.options;
 
+import org.bellwether.store.NodeLimits;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PasswordFileTest {
-    private static final String LONGEST = "x".repeat(Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX);
+    private static final String LONGEST = "x".repeat(NodeLimits.RESP_STRANGER_ARGUMENT_BYTES_MAX);
 
     @TempDir
     private Path dir;

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.etcd.proto.AuthenticateResponse;
 import org.bellwether.etcd.proto.UserRequest;

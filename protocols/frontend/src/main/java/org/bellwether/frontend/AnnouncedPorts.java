@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Settings;
@@ -57,8 +57,7 @@ public final class AnnouncedPorts {
     private void check() {
         var settings = store.settings();
         var node = store.node();
-        if (isWriting || of(node.self().id(), settings).equals(own) || node.notReady() != null
-)
+        if (isWriting || of(node.self().id(), settings).equals(own) || node.notReady() != null)
             return;
         var lines = new StringBuilder();
         for (var peer : store.cluster().members()) {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import org.bellwether.api.Address;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.SocketLoops;
 import org.bellwether.frontend.security.ClusterSecurity;

@@ -1,5 +1,6 @@
 package org.bellwether.http;
 
+import org.bellwether.store.NodeLimits;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,7 +21,6 @@ import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.frontend.connections.ClientConnection;
 import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.connections.ClientQuota;
@@ -325,7 +325,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             return false;
         if (runningRequests == 0) return true;
         return next.isWrite() == runningAreWrites
-                && (runningAreWrites || runningRequests < Limits.HTTP_READS_MAX);
+                && (runningAreWrites || runningRequests < NodeLimits.HTTP_READS_MAX);
     }
 
     private void run(HttpCall request) {

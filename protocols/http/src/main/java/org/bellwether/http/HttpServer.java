@@ -1,5 +1,6 @@
 package org.bellwether.http;
 
+import org.bellwether.store.NodeLimits;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -29,7 +30,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
@@ -134,7 +135,7 @@ public final class HttpServer implements FrontEnd {
     /// @param loop the node's event loop
     public HttpServer(KeyValueStore store, EventLoop loop, String version, NodeSecurity security) {
         this(store, loop, version, security, new Bounds(HttpTimeouts.DEFAULT,
-                Math.min(Limits.HTTP_HELD_BYTES_MAX, MemoryBudget.ofProcess().clientBytes())));
+                Math.min(NodeLimits.HTTP_HELD_BYTES_MAX, MemoryBudget.ofProcess().clientBytes())));
     }
 
     /// @param memoryBytesMax limit for the memory of all clients together
@@ -150,8 +151,9 @@ public final class HttpServer implements FrontEnd {
         this.port = new ClientPort<>("HTTP clients", limits.httpConnectionsMax(), memoryBytesMax,
                 loop.ticker());
         // With a small heap, each connection holds less, so that the others have their share.
-        this.pipelineBytesMax = (int) Math.min(Limits.HTTP_PIPELINE_BYTES_MAX, memoryBytesMax / 64);
-        this.unsentBytesMax = (int) Math.min(Limits.HTTP_UNSENT_BYTES_MAX, memoryBytesMax / 64);
+        this.pipelineBytesMax = (int) Math.min(NodeLimits.HTTP_PIPELINE_BYTES_MAX,
+                memoryBytesMax / 64);
+        this.unsentBytesMax = (int) Math.min(NodeLimits.HTTP_UNSENT_BYTES_MAX, memoryBytesMax / 64);
         this.security = security;
         port.requireLoginIf(security.cluster()::requiresLogin);
         this.wasRequired = security.cluster().requiresLogin();
@@ -314,7 +316,7 @@ public final class HttpServer implements FrontEnd {
         var node = store.node();
         boolean lacksLogin = response.status().equals(HttpResponseStatus.UNAUTHORIZED);
         if (lacksLogin) return;
- headers.set(KV_NODE, node.self().name());
+        headers.set(KV_NODE, node.self().name());
         if (Target.asksForTiming(request.head.uri())) headers.set(SERVER_TIMING, request.timing());
         headers.set(KV_REVISION, node.revision().toString());
         headers.set(KV_APPLIED, Long.toString(node.appliedIndex()));

@@ -1,5 +1,6 @@
 package org.bellwether.http;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -120,7 +121,7 @@ class BackupHttpTest {
         var open = new ArrayList<Socket>();
         try (var node = new HttpNode(folder, Limits.DEFAULT)) {
             fillBeyondBuffers(node);
-            for (int i = 0; i < Limits.BACKUPS_MAX; i++)
+            for (int i = 0; i < NodeLimits.BACKUPS_MAX; i++)
                 open.add(begun(node, BACKUP));
             var refused = node.send("GET", "/v1/backup", null);
             assertEquals(503, refused.statusCode(), HttpNode.text(refused));
@@ -150,11 +151,11 @@ class BackupHttpTest {
         var open = new ArrayList<Socket>();
         try (var node = new HttpNode(folder, Limits.DEFAULT)) {
             fillBeyondBuffers(node);
-            try (var _ = begun(node, BACKUP.repeat(Limits.BACKUPS_MAX))) {
+            try (var _ = begun(node, BACKUP.repeat(NodeLimits.BACKUPS_MAX))) {
                 Await.eagerly("all places to be taken", () -> asksForABackup(node) == 503);
             }
             Await.eagerly("room for another", () -> asksForABackup(node) == 200);
-            for (int i = 1; i < Limits.BACKUPS_MAX; i++)
+            for (int i = 1; i < NodeLimits.BACKUPS_MAX; i++)
                 open.add(begun(node, BACKUP));
             assertEquals(200, asksForABackup(node));
         } finally {
@@ -176,7 +177,7 @@ class BackupHttpTest {
             assertEquals(1, answer.split("content-length: ", -1).length - 1, answer);
             assertEquals(3, answer.split("\r\n\r\n", -1).length - 1, answer);
             assertTrue(answer.endsWith("\r\n\r\nok\n"), answer);
-            try (var _ = begun(node, BACKUP + head.repeat(Limits.BACKUPS_MAX))) {
+            try (var _ = begun(node, BACKUP + head.repeat(NodeLimits.BACKUPS_MAX))) {
                 for (int i = 0; i < 3; i++)
                     assertEquals(200, asksForABackup(node));
             }

@@ -1,5 +1,6 @@
 package org.bellwether.http;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -126,7 +127,7 @@ class HttpMemoryLimitTest {
             Await.eagerly("responses that the client does not read",
                     () -> generous.heldBytes() > 2 * MIB);
             long held = generous.heldBytes();
-            long most = Limits.HTTP_READS_MAX * MIB + Limits.HTTP_UNSENT_BYTES_MAX;
+            long most = NodeLimits.HTTP_READS_MAX * MIB + NodeLimits.HTTP_UNSENT_BYTES_MAX;
             assertTrue(held <= most, held + " bytes");
             for (int i = 0; i < PIPELINE; i++)
                 assertEquals(LARGE.length(), client.read().body().length());
@@ -219,7 +220,7 @@ class HttpMemoryLimitTest {
         for (int i = 0; i < 50; i++)
             assertEquals(200, other.get("/livez").read().status());
         long held = server.heldBytes();
-        assertTrue(held <= Limits.HTTP_PIPELINE_BYTES_MAX + 2 * MIB, held + " bytes");
+        assertTrue(held <= NodeLimits.HTTP_PIPELINE_BYTES_MAX + 2 * MIB, held + " bytes");
         server.disk.letGo();
         for (int i = 0; i < PIPELINE; i++)
             assertEquals(201, client.read().status());

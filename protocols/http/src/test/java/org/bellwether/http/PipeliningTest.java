@@ -1,5 +1,6 @@
 package org.bellwether.http;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -345,7 +346,7 @@ class PipeliningTest {
         assertFalse(backup.contains("HTTP/1.1"), "a reply follows the backup");
         assertEquals(1, server.revision(), "the request after the backup was executed");
         try (var other = server.connect()) {
-            for (int i = 0; i < 2 * Limits.BACKUPS_MAX; i++) {
+            for (int i = 0; i < 2 * NodeLimits.BACKUPS_MAX; i++) {
                 assertEquals(200, other.get("/v1/backup").readHead().status());
                 other.skipChunks();
             }

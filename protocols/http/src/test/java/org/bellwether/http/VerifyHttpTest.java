@@ -1,5 +1,6 @@
 package org.bellwether.http;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -104,7 +105,7 @@ class VerifyHttpTest {
         try (var node = new HttpNode(folder, Limits.DEFAULT)) {
             node.put("k", "v");
             var first = open(node);
-            for (int i = 1; i < Limits.COMPARISONS_MAX; i++)
+            for (int i = 1; i < NodeLimits.COMPARISONS_MAX; i++)
                 open(node);
             var applied = HttpNode.header(node.send("GET", "/v1/cluster", null), "KV-Applied");
             assertTrue(ask(node, 409, "POST", "/v1/verify?at=" + applied).contains("too many"));

@@ -1,12 +1,12 @@
 package org.bellwether.resp;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Draft;
-import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.Limits;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.Draft;
+import org.bellwether.store.RedisStore;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryUse;
@@ -24,18 +24,18 @@ import org.jspecify.annotations.Nullable;
 /// Runs the scripts of Redis clients on one node. Every node needs this, also one without a Redis port, because any node can
 /// become the leader. Used on the node's event loop.
 public final class RespScripts implements ProgramRunner {
-    private final KeyValueStore store;
+    private final RedisStore store;
     private final ClusterSecurity security;
     private final NodeScripts scripts;
     private @Nullable RespNode node;
     private @Nullable ScriptRunner runner;
 
-    public RespScripts(KeyValueStore store, ClusterSecurity security) {
-        this(store, security, Limits.PROGRAM_TIME);
+    public RespScripts(RedisStore store, ClusterSecurity security) {
+        this(store, security, NodeLimits.PROGRAM_TIME);
     }
 
     /// @param timeMax after which the store stops a script, for `CONFIG GET`
-    public RespScripts(KeyValueStore store, ClusterSecurity security, Duration timeMax) {
+    public RespScripts(RedisStore store, ClusterSecurity security, Duration timeMax) {
         this.scripts = new NodeScripts(timeMax);
         this.store = store;
         this.security = security;

@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.bellwether.store.NodeLimits;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
-import org.bellwether.api.Limits;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.GracefulClose;
@@ -146,7 +146,7 @@ public final class RespServer implements FrontEnd {
             var leader = ReplicationView.leader(node, forCluster);
             if (leader != null) state.setLastLeader(leader.id());
             state.channels().checkCaughtUp();
-            state.trackedKeys().checkFreshness(node, Limits.RESP_COPIES_PATIENCE);
+            state.trackedKeys().checkFreshness(node, NodeLimits.RESP_COPIES_PATIENCE);
             // Redis Cluster clients learn of a new leader from the reply to their next request.
             if (forCluster) return;
             port.dismissal().closeIfUnableToServe(node);

@@ -1,11 +1,11 @@
 package org.bellwether.resp;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
-import org.bellwether.api.Limits;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,13 +34,13 @@ class BlockingTest extends BlockingContract {
     @Test
     void clientWithAFullPipeline_isNoticedWhenItCloses() throws Exception {
         var waiter = block("BRPOPLPUSH q out 0");
-        waiter.raw("PING\r\n".repeat(2 * Limits.RESP_PIPELINE_MAX)).close();
+        waiter.raw("PING\r\n".repeat(2 * NodeLimits.RESP_PIPELINE_MAX)).close();
         awaitBlocked(0);
     }
 
     @Test
     void commandWithTooManyKeys_isRefused() throws Exception {
-        var reply = client.say("BLPOP " + "q ".repeat(Limits.WAIT_KEYS_MAX + 1) + "0");
+        var reply = client.say("BLPOP " + "q ".repeat(NodeLimits.WAIT_KEYS_MAX + 1) + "0");
         assertTrue(reply.toString().startsWith("-ERR") && reply.toString().contains("1024"),
                 reply.toString());
     }

@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -244,7 +245,7 @@ class ChannelsTest {
     }
 
     private void takesWhatIsCounted(String command, Naming naming) throws Exception {
-        int names = Limits.RESP_SUBSCRIPTIONS_MAX / 2;
+        int names = NodeLimits.RESP_SUBSCRIPTIONS_MAX / 2;
         long heldBefore = node.heldBytes();
         long livingBefore = reachableBytes();
         var clients = new ArrayList<RespClient>();
@@ -324,12 +325,14 @@ class ChannelsTest {
         int steps = channels.compile(longest).steps();
         assertEquals(17, steps, "one bit per token, and one more");
         subscribe(channels, longest, one);
-        for (int i = steps; i < Limits.RESP_PATTERNS_MAX; i++)
+        for (int i = steps; i < NodeLimits.RESP_PATTERNS_MAX; i++)
             subscribe(channels, Bytes.utf8("p" + i + "*"), one);
         var refused = assertThrows(CommandError.class,
                 () -> subscribe(channels, Bytes.utf8("more*"), other));
-        assertEquals("ERR the clients of this port listen to at most " + Limits.RESP_PATTERNS_MAX
-                + " different patterns", refused.getMessage());
+        assertEquals(
+                "ERR the clients of this port listen to at most " + NodeLimits.RESP_PATTERNS_MAX
+                        + " different patterns",
+                refused.getMessage());
         // A pattern with several subscribers is compared once.
         subscribe(channels, longest, other);
         channels.unsubscribePattern(longest, one);

@@ -1,10 +1,10 @@
 package org.bellwether.resp;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import org.bellwether.api.Limits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -72,7 +72,7 @@ class ConnectionCommandsTest extends CommandFixture {
 
     @Test
     void clientNamesHaveALengthLimit() throws Exception {
-        int most = Limits.RESP_NAME_BYTES_MAX;
+        int most = NodeLimits.RESP_NAME_BYTES_MAX;
         var longest = "n".repeat(most);
         assertEquals("+OK", client.say("CLIENT SETNAME " + longest));
         for (var line : List.of("CLIENT SETNAME ", "CLIENT SETINFO LIB-NAME ",

@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.bellwether.store.NodeLimits;
 import static org.bellwether.resp.UsersTest.ADMIN;
 import static org.bellwether.resp.UsersTest.NO_AUTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,7 +13,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.Limits;
 import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.resp.commands.CommandTableTest;
 import org.bellwether.resp.config.RespBounds;
@@ -120,12 +120,12 @@ class OpenSentinelTest {
 
     @Test
     void strangersLeaveRoomForTheMasterNamesOfUsers() throws Exception {
-        for (int i = 0; i < Limits.RESP_MASTER_NAMES_MAX; i++)
+        for (int i = 0; i < NodeLimits.RESP_MASTER_NAMES_MAX; i++)
             stranger.say(QUESTION + i);
         user.say(QUESTION + "shop");
         user.say("SUBSCRIBE +switch-master");
         node.cluster(it -> it.leads = false);
-        for (int i = 0; i < Limits.RESP_MASTER_NAMES_MAX / 2; i++)
+        for (int i = 0; i < NodeLimits.RESP_MASTER_NAMES_MAX / 2; i++)
             user.read();
         assertEquals("shop" + SWITCH, nextMessage(user));
     }

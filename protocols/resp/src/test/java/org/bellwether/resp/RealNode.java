@@ -1,12 +1,13 @@
 package org.bellwether.resp;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.disk.HeapDisk;
 import org.bellwether.api.Read;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.disk.Disk;
 import org.bellwether.request.RulesVersion;
@@ -42,7 +43,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
-import org.bellwether.api.StoreFutures;
+import org.bellwether.store.StoreFutures;
 import org.bellwether.archive.exporting.Exports;
 import org.bellwether.disk.FolderDisk;
 import org.bellwether.disk.Folders;
@@ -125,7 +126,7 @@ public final class RealNode implements AutoCloseable {
         private Storage tables = new MemoryStorage();
         private @Nullable Path logDir;
         private boolean hasLeader = true;
-        private Duration scriptTime = Limits.PROGRAM_TIME;
+        private Duration scriptTime = NodeLimits.PROGRAM_TIME;
         private long heapBytes = Long.MAX_VALUE;
 
         Setup config(RespConfig ofPort) {

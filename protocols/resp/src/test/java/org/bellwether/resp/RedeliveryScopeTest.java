@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.ClusterEvent;
+import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.call.PopRelease;

@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.bellwether.store.NodeLimits;
 import static org.bellwether.resp.RespCluster.assertHears;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,7 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Listing;
+import org.bellwether.store.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
 import org.bellwether.api.Read;
@@ -388,7 +389,7 @@ class SeveralNodesTest {
                 refused -> listing.completeExceptionally(new OutcomeException(refused))));
         var idle = listing.join();
         var listers = new ArrayList<RespClient>();
-        for (int i = 0; i < 4 * Limits.LISTINGS_MAX; i++)
+        for (int i = 0; i < 4 * NodeLimits.LISTINGS_MAX; i++)
             listers.add(connect(leader));
         for (var lister : listers)
             lister.line("KEYS *9000");

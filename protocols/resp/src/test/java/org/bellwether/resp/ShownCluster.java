@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.UUID;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterView;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.NodeView;
+import org.bellwether.store.NodeView;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Revision;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// `ROLE` and `MOVED`. The node is the first member, and performs all requests whatever its role is
 /// here. Nothing connects to the members' addresses. Used only on the event loop.
 final class ShownCluster {
-    private final KeyValueStore store;
+    private final RedisStore store;
     /// Otherwise the second member leads.
     boolean leads = true;
     boolean hasLeader = true;
@@ -38,7 +38,7 @@ final class ShownCluster {
     boolean broken;
     int brokenLooks;
 
-    ShownCluster(KeyValueStore store) {
+    ShownCluster(RedisStore store) {
         this.store = store;
     }
 

@@ -6,7 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// writes. Used only on the event loop.
 final class StoreGate implements InvocationHandler {
     private final Deque<Runnable> held = new ArrayDeque<>();
-    final KeyValueStore real;
+    final RedisStore real;
     /// The type of each write and the consistency of each read, in their order.
     final List<String> asked = new ArrayList<>();
-    /// The keys passed to [KeyValueStore#expect].
+    /// The keys passed to [RedisStore#expect].
     final List<Bytes> expected = new ArrayList<>();
     /// Whether new requests wait for [#letGo].
     boolean holds;
@@ -31,17 +31,17 @@ final class StoreGate implements InvocationHandler {
     /// Replaces the node's view of its cluster.
     @Nullable
     ShownCluster shown;
-    /// The number of calls of [KeyValueStore#cluster].
+    /// The number of calls of [RedisStore#cluster].
     int clusterLooks;
 
-    StoreGate(KeyValueStore real) {
+    StoreGate(RedisStore real) {
         this.real = real;
     }
 
     /// Returns the store for the front end.
-    KeyValueStore entrance() {
-        return (KeyValueStore) Proxy.newProxyInstance(KeyValueStore.class.getClassLoader(),
-                new Class<?>[]{KeyValueStore.class}, this);
+    RedisStore entrance() {
+        return (RedisStore) Proxy.newProxyInstance(RedisStore.class.getClassLoader(),
+                new Class<?>[]{RedisStore.class}, this);
     }
 
     @Override

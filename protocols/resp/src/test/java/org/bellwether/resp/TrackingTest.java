@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -219,7 +220,7 @@ class TrackingTest {
     void tooManyInvalidationsBecomeOneForAllKeys() throws Exception {
         try (var node = new RealNode(); var a = tracking(node, " BCAST"); var b = node.connect()) {
             var words = new ArrayList<>(List.of("MSET"));
-            int most = Limits.RESP_STALE_BYTES_MAX / Limits.RESP_STALE_KEY_BYTES;
+            int most = NodeLimits.RESP_STALE_BYTES_MAX / NodeLimits.RESP_STALE_KEY_BYTES;
             for (int i = 0; i < most; i++)
                 words.addAll(List.of("k" + i, "v"));
             assertEquals("+OK", b.send(words.toArray(String[]::new)).read());

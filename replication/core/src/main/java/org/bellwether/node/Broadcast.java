@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
-import org.bellwether.api.Messages;
+import org.bellwether.store.Messages;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.NodeLinks;
+import org.bellwether.store.NodeLinks;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
 import org.bellwether.raft.Raft;
@@ -139,7 +139,8 @@ final class Broadcast implements NodeLinks {
         if (raft == null) return List.of();
         return raft.membership().members().stream().map(Member::id)
                 .filter(id -> !id.equals(self) && transport.isLinked(id)
- && context.isUnderstoodBy(id)).toList();
+                        && context.isUnderstoodBy(id))
+                .toList();
     }
 
     @Override

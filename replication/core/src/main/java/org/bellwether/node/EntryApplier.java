@@ -1,11 +1,12 @@
 package org.bellwether.node;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.machine.Machine;
@@ -40,7 +41,7 @@ import org.bellwether.transport.SnapshotHead;
 /// While the storage is congested, entries wait here: they are committed, so they can be neither
 /// refused nor dropped. The queue stays bounded, because the node appends nothing meanwhile.
 final class EntryApplier {
-    private static final long TURN_NANOS = Limits.TURN_APPLY_TIME.toNanos();
+    private static final long TURN_NANOS = NodeLimits.TURN_APPLY_TIME.toNanos();
     /// Once an entry has waited for this time, the node accepts no further entries.
     private static final long BEHIND_NANOS = 1_000_000_000L;
 

@@ -1,7 +1,7 @@
 package org.bellwether.node;
 
+import org.bellwether.store.NodeLimits;
 import java.util.List;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.RunningEntry;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// between two commands when its turn is over. If a single command exceeds its [TurnBudget], the
 /// entry starts again as a [SlowWork]. All ways give the same state and the same outcomes.
 final class EntrySlicer {
-    private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
+    private static final long TURN_NANOS = NodeLimits.TURN_CALL_TIME.toNanos();
 
     private final LocalState state;
     private final Loop loop;

@@ -5,11 +5,11 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.bellwether.api.ClusterEvent;
+import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.log.LogStore.LogSpace;
@@ -235,8 +235,9 @@ public final class Node {
         if (untrusted != null) return untrusted;
         var machine = parts.state().machine();
         if (machine.hasOldData()) {
-            return "the cluster has version " + machine.version()
-                    + ", and serves once a majority of its voters runs this release";
+            return "the node's data has cluster version " + machine.version()
+                    + ": it is catching up,"
+                    + " or fewer than a majority of the voters run this release";
         }
         if (wiring.disk.isStalled(wiring.loop.nanoTime())) return "the node's disk does not answer";
         var listed = wiring.cluster.appliedMembership().find(parts.settings().self());

@@ -19,4 +19,4 @@ import org.bellwether.transport.Transport;
 /// @param replaceable parts that tests replace
 public record NodeParts(NodeSettings settings, Platform platform, LogStore log, LocalState state,
         Transport transport, Consumer<? super Throwable> onHalt, WrongTablesArchive wrongTables,
- ReplaceableParts replaceable) {}
+        ReplaceableParts replaceable) {}

@@ -1,40 +1,40 @@
 package org.bellwether.node;
 
+import org.bellwether.store.RedisStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Ack;
-import org.bellwether.api.Backup;
+import org.bellwether.store.Backup;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
-import org.bellwether.api.ClusterEvent;
+import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
-import org.bellwether.api.Comparison;
+import org.bellwether.store.Comparison;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.HistoryState;
+import org.bellwether.store.HistoryState;
 import org.bellwether.api.KeyRange;
-import org.bellwether.api.KeyStatistics;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyStatistics;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Listing;
-import org.bellwether.api.Messages;
-import org.bellwether.api.NodeLinks;
-import org.bellwether.api.NodeView;
+import org.bellwether.store.Listing;
+import org.bellwether.store.Messages;
+import org.bellwether.store.NodeLinks;
+import org.bellwether.store.NodeView;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
-import org.bellwether.api.ReadCaller;
+import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptEdit;
-import org.bellwether.api.ScriptRecord;
+import org.bellwether.store.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Settings;
-import org.bellwether.api.Wait;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.Wait;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.node.context.LocalState;
@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 /// unless the node is running, and passes it to the part that answers it.
 ///
 /// All methods are called on the node's loop. A callback may run before the method returns.
-public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
+public final class NodeStore implements RedisStore, Messages, ChangeFeed {
     private final NodeContext context;
     private final TickTimer timer;
     private final Limits limits;
@@ -124,7 +124,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     public void write(Command command, Ack ack, Duration timeout,
             Consumer<? super Outcome> reply) {
         timer.wake();
- if (isRunning() && !hasUsableTables()) {
+        if (isRunning() && !hasUsableTables()) {
             reply.accept(context.notReady());
             return;
         }

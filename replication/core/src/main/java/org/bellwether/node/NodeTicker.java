@@ -179,7 +179,7 @@ final class NodeTicker {
         if (raft.leads()) wiring.cluster.broadcastStatus(raft, wiring.time.elapsedMillis(), now);
         // Last, because they may stop the node.
         wiring.olderLeader.onHeartbeat(raft);
-        wiring.terms.stopBesideOlderRelease(raft);
+        wiring.terms.stopBesideOlderRelease(raft, now);
     }
 
 }

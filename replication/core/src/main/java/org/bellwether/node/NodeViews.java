@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.bellwether.api.ClusterEvent;
+import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.NodeView;
-import org.bellwether.api.ScriptRecord;
+import org.bellwether.store.NodeView;
+import org.bellwether.store.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.config.NodeSettings;
@@ -31,7 +31,7 @@ final class NodeViews {
     /// This node, until its log lists it.
     private final Member joined;
     private final Duration upgradeAfter;
- private final Loop loop;
+    private final Loop loop;
     private final Machine machine;
     private final Storage storage;
     private final ClusterMonitor cluster;
@@ -45,7 +45,7 @@ final class NodeViews {
         this.self = settings.self();
         this.joined = settings.joinRecord().self();
         this.upgradeAfter = settings.maintenance().upgradeAfter();
- this.loop = loop;
+        this.loop = loop;
         this.machine = state.machine();
         this.storage = state.storage();
         this.cluster = cluster;

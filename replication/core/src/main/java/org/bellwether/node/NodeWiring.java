@@ -1,5 +1,8 @@
 package org.bellwether.node;
 
+import org.bellwether.request.RulesVersion;
+import org.bellwether.checks.NodeIntegrity.TableState;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.node.time.OlderLeaderWatch;
 import java.time.Duration;
 import java.util.List;
@@ -12,8 +15,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.api.PatientCaller;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.PatientCaller;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.memory.MemoryAccount;
@@ -134,7 +137,7 @@ final class NodeWiring {
         // Memory, and messages between nodes.
         this.memory = new MemoryAccount(MemoryBudget.of(settings.heapBytes(), 0));
         this.heaps = new MemberHeaps(settings, context);
-        this.versions = new PeerVersions(checks, local.machine()::version);
+        this.versions = new PeerVersions(checks, cycles::knownVersion);
         this.olderLeader = new OlderLeaderWatch(local, context);
         this.sender = new PeerSender(transport, platform, limits, context, versions);
         this.assembler = new MessageAssembler(transport, loop, context,
@@ -142,7 +145,7 @@ final class NodeWiring {
                 () -> areClientsBehind.getAsBoolean());
 
         // The log, the storage and the membership.
-        this.events = new EventLog(Limits.EVENTS_MAX, platform.wallMillis());
+        this.events = new EventLog(NodeLimits.EVENTS_MAX, platform.wallMillis());
         this.logWriter = new LogWriter(parts.log(), platform.disk(), loop, node::halt);
         logWriter.excuse(pauses);
         var unsynced = new UnsyncedEntries(local.storage());
@@ -194,8 +197,8 @@ final class NodeWiring {
         this.redelivery = new Redelivery(new RedeliveryParts(settings, platform, context, events,
                 local.machine(), replaceable.redelivery(), views::node, views::cluster,
                 (command, reply) -> writes.add(command, Ack.QUORUM,
-                        deadlines.nanosAfter(Limits.WAIT_LEADER_TIMEOUT),
-                        PatientCaller.of(Limits.WAIT_LEADER_TIMEOUT.toNanos(), reply))));
+                        deadlines.nanosAfter(NodeLimits.WAIT_LEADER_TIMEOUT),
+                        PatientCaller.of(NodeLimits.WAIT_LEADER_TIMEOUT.toNanos(), reply))));
         var manyParts = new ManyPartWrites(platform, context, local.machine(), writes);
         this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
                 () -> sender.hasWaitingMessages() || redelivery.hasUnconfirmed()
@@ -243,6 +246,14 @@ final class NodeWiring {
         /// uploads write their pieces, watches turn the history on, and blocking calls read.
         NodeStore store() {
             return store;
+        }
+
+        /// Only a cluster with version 10 lets a node drop its tables.
+        int knownVersion() {
+            var machine = parts.state().machine();
+            return machine.isBelowFloor() && maintenance.repair().tables() == TableState.DROPPED
+                    ? RulesVersion.V10
+                    : machine.version();
         }
 
         /// The start and the repair of the storage apply entries from the log on disk.
@@ -301,7 +312,7 @@ final class NodeWiring {
         public void confirm(Consumer<Outcome> done) {
             store.awaitCaughtUp(Consistency.LINEARIZABLE,
                     Duration.ofMillis(settings.limits().timeoutMillisMax()),
-                    PatientCaller.of(Limits.WAIT_LEADER_TIMEOUT.toNanos(), done));
+                    PatientCaller.of(NodeLimits.WAIT_LEADER_TIMEOUT.toNanos(), done));
         }
 
         @Override

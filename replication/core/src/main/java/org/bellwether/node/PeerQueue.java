@@ -146,7 +146,7 @@ final class PeerQueue {
             if (next.isInPieces) {
                 transfer = new Transfer(ids.getAsLong(), next);
                 transport.send(peer,
- new PeerMessage.PieceOffer(transfer.id, transfer.frame.bytes()));
+                        new PeerMessage.PieceOffer(transfer.id, transfer.frame.bytes()));
             } else {
                 replyBytes -= next.replyBytes();
                 transport.send(peer, next.part.message());

@@ -47,7 +47,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 case PeerMessage.OfNodes status -> {
                     cluster.received(driver.raft(), from, status);
                     time.received(driver.raft(), status);
- olderLeader.received(from, status);
+                    olderLeader.received(from, status);
                 }
                 case PeerMessage.Integrity state -> maintenance.integrity().received(from, state);
                 case PeerMessage.OfClocks about -> time.wallClocks().received(from, about);
@@ -135,7 +135,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
             repliesLost(peer);
             assembler.linkClosed(peer);
             versions.disconnected(peer);
- terms.disconnected(peer);
+            terms.disconnected(peer);
             redelivery.failures().disconnected(peer);
             driver.handle(new Event.Disconnected(peer));
         });

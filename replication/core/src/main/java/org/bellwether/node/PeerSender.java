@@ -38,7 +38,7 @@ final class PeerSender {
     private boolean isRetryScheduled;
 
     PeerSender(Transport transport, Platform platform, Limits limits, NodeContext context,
- PeerVersions versions) {
+            PeerVersions versions) {
         this.versions = versions;
         this.transport = transport;
         this.platform = platform;

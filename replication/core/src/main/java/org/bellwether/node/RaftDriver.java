@@ -1,11 +1,11 @@
 package org.bellwether.node;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.api.LostEntriesException;
 import org.bellwether.api.NodeId;
 import org.bellwether.log.LogStore;
@@ -217,7 +217,7 @@ final class RaftDriver implements LogWriter.Owner {
     private void scheduleAnnouncement(long committed) {
         if (announcementScheduled) return;
         announcementScheduled = true;
-        loop.schedule(Limits.COMMIT_NEWS_WAIT, () -> {
+        loop.schedule(NodeLimits.COMMIT_NEWS_WAIT, () -> {
             announcementScheduled = false;
             if (context.raft() != null) handle(new Event.Announce(committed));
         });

@@ -85,8 +85,8 @@ final class TermChanges {
                         new MembershipChanges(settings, platform.ids(), state.storage(), context,
                                 events, voterRules, writes::membershipProposed),
                         new MachineUpgrade(settings, raft, state.machine(), time, context,
- (note, answered) -> writes.addOwn(note, NOTE_TIMEOUT, answered)),
- time,
+                                (note, answered) -> writes.addOwn(note, NOTE_TIMEOUT, answered)),
+                        time,
                         expired)
                 : null;
         writes.leaderChanged(raft, leading);
@@ -116,8 +116,8 @@ final class TermChanges {
         if (leading != null) leading.onHeartbeat(raft, nowNanos);
     }
 
-    void stopBesideOlderRelease(Raft raft) {
-        if (leading != null) leading.stopBesideOlderRelease(raft);
+    void stopBesideOlderRelease(Raft raft, long nowNanos) {
+        if (leading != null) leading.stopBesideOlderRelease(raft, nowNanos);
     }
 
     /// Answers the callers of membership changes and transfers, because the node stops.

@@ -287,7 +287,7 @@ public final class PeerCodec {
         return switch (addressee) {
             case Addressee.LeaderOfTerm(int termBits) -> TERM_FLAG | termBits;
             case Addressee.Unsent _ ->
- throw new IllegalArgumentException("a forward must name a term");
+                throw new IllegalArgumentException("a forward must name a term");
         };
     }
 

@@ -51,7 +51,7 @@ public sealed interface PeerMessage {
         public static final long UNSEEN = Long.MAX_VALUE;
 
         /// A forward that wants receipts has one for each command.
-        /// See [org.bellwether.api.PatientCaller].
+        /// See [org.bellwether.store.PatientCaller].
         public record Caller(boolean isPatient, long pipelineId) {}
 
         public Forward {
@@ -261,7 +261,7 @@ public sealed interface PeerMessage {
     /// @param process differs after each start of the sender
     record PublishedCount(long process, long messages) implements PeerMessage {}
 
-    /// See [org.bellwether.api.NodeLinks].
+    /// See [org.bellwether.store.NodeLinks].
     record Notice(byte[] content) implements PeerMessage {}
 
     /// The keys that a replica has read, for the leader's choice of those to evict.

@@ -1,8 +1,8 @@
 package org.bellwether.node;
 
+import org.bellwether.store.NodeLimits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 
 /// A script that keeps all other writes waiting on a leader, until it is closed.
@@ -15,7 +15,7 @@ public final class EndlessScript implements AutoCloseable {
         var started = new CompletableFuture<Void>();
         leader.node.runScripts((code, draft) -> {
             // These steps move the script off the loop.
-            draft.addSteps(Limits.PROGRAM_STEPS_MAX);
+            draft.addSteps(NodeLimits.PROGRAM_STEPS_MAX);
             started.complete(null);
             while (!isClosed) {
                 draft.addSteps(1);

@@ -1,5 +1,6 @@
 package org.bellwether.node;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -16,11 +17,10 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.ClusterEvent;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Command;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -52,16 +52,16 @@ class EventsTest {
 
     @Test
     void onlyTheLatestEventsAreKept() {
-        var log = new EventLog(Limits.EVENTS_MAX, () -> 1_000);
-        for (int i = 1; i <= Limits.EVENTS_MAX + 5; i++)
+        var log = new EventLog(NodeLimits.EVENTS_MAX, () -> 1_000);
+        for (int i = 1; i <= NodeLimits.EVENTS_MAX + 5; i++)
             log.add(Kind.LEADER_LOST, null, i, "no. " + i);
         var all = log.after(0);
-        assertEquals(Limits.EVENTS_MAX, all.size());
+        assertEquals(NodeLimits.EVENTS_MAX, all.size());
         assertEquals(6, all.getFirst().number());
         assertEquals("no. 6", all.getFirst().text());
-        assertEquals(Limits.EVENTS_MAX + 5, all.getLast().number());
-        assertEquals(2, log.after(Limits.EVENTS_MAX + 3).size());
-        assertEquals(List.of(), log.after(Limits.EVENTS_MAX + 5));
+        assertEquals(NodeLimits.EVENTS_MAX + 5, all.getLast().number());
+        assertEquals(2, log.after(NodeLimits.EVENTS_MAX + 3).size());
+        assertEquals(List.of(), log.after(NodeLimits.EVENTS_MAX + 5));
         assertEquals(List.of(), log.after(Long.MAX_VALUE));
     }
 
@@ -108,8 +108,8 @@ class EventsTest {
             var second = cluster.join(first, "n2");
             await(first, Kind.NODE_PROMOTED);
             assertEquals(List.of(Kind.LEADER_ELECTED, Kind.STATE_MACHINE_RAISED, Kind.NODE_JOINED,
- Kind.NODE_PROMOTED), kinds(first));
- long last = 0;
+                    Kind.NODE_PROMOTED), kinds(first));
+            long last = 0;
             for (var event : events(first, 0)) {
                 assertEquals(++last, event.number());
                 var time = timeOf(event);
@@ -212,7 +212,7 @@ class EventsTest {
             cluster.awaitReady();
             var former = cluster.leader();
             var next = cluster.replica();
-            for (int i = 0; i <= Limits.FAR_BEHIND_ENTRIES; i++)
+            for (int i = 0; i <= NodeLimits.FAR_BEHIND_ENTRIES; i++)
                 apply(former, new Command.Put(Bytes.utf8("k"), Bytes.utf8("v" + i)));
             var dropped = new AtomicInteger();
             former.transport.sendFilter = message -> {

@@ -30,7 +30,7 @@ import org.bellwether.api.OutcomeException;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
-import org.bellwether.api.StoreFutures;
+import org.bellwether.store.StoreFutures;
 import org.bellwether.api.Versioned;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.junit.jupiter.api.AfterEach;

@@ -26,17 +26,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.ClusterEvent;
+import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.NodeView;
+import org.bellwether.store.NodeView;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
-import org.bellwether.api.StoreFutures;
+import org.bellwether.store.StoreFutures;
 import org.bellwether.api.Versioned;
 import org.bellwether.disk.FolderDisk;
 import org.bellwether.log.Identity;
@@ -144,7 +144,8 @@ public final class LocalCluster implements AutoCloseable {
                                     machine,
                                     storage),
                             transport, halted::complete,
-                            (view, head) -> wrongTablesArchive.keep(view, head), ReplaceableParts.standard()));
+                            (view, head) -> wrongTablesArchive.keep(view, head),
+                            ReplaceableParts.standard()));
             this.store = new StoreFutures(node.store(), loop, Runnable::run);
             node.runScripts(ScriptExecutionTest::run);
             beforeStart.accept(this);
@@ -295,7 +296,10 @@ public final class LocalCluster implements AutoCloseable {
         }
         this.membership = new Membership(new ClusterId(new UUID(1, 2)), members);
         for (var member : members) {
-            if (machineVersion < RulesVersion.FLOOR) createOldLog(member); else start(member);
+            if (machineVersion < RulesVersion.FLOOR)
+                createOldLog(member);
+            else
+                start(member);
         }
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.node;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -18,10 +19,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.bellwether.api.Ack;
-import org.bellwether.api.Backup;
+import org.bellwether.store.Backup;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.ClusterEvent;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
@@ -331,7 +332,7 @@ class NodeDiskTest {
             var upgrade = new CompletableFuture<CompletableFuture<Outcome>>();
             node.node.runScripts((code, draft) -> {
                 // These steps move the script off the loop.
-                draft.addSteps(Limits.PROGRAM_STEPS_MAX);
+                draft.addSteps(NodeLimits.PROGRAM_STEPS_MAX);
                 upgrade.complete(node.store.write(new Command.Upgrade(), TIMEOUT));
                 var output = ScriptExecutionTest.run(code, draft);
                 draft.perform(new Command.Put(KEY, almostASegment));

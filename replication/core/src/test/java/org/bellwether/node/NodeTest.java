@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Consistency;

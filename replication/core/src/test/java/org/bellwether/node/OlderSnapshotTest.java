@@ -78,7 +78,7 @@ class OlderSnapshotTest implements Loop, Transport {
             List.of(member(REPLICA, 1), member(FIRST, 2), member(SECOND, 3)));
     private static final Stamp NOW = new Stamp(1_000, 1_000);
     private static final List<Entry> LOG = List.of(Entry.of(new Position(1, 2), Entry.Kind.COMMANDS,
- Payload.upgrade(RulesVersion.NEWEST, NOW)),
+            Payload.upgrade(RulesVersion.NEWEST, NOW)),
             put(1, 3, "old"), Entry.empty(new Position(2, 4)), put(2, 5, "new"));
 
     private record Timer(long at, long number, Runnable task) {}
@@ -104,9 +104,9 @@ class OlderSnapshotTest implements Loop, Transport {
 
     private static Entry put(long term, long index, String value) {
         var journal = new Journal(1 << 10);
- journal.add(new Mutation.Put(new Location(0, KEY), Bytes.utf8(value), Versioned.NEVER, true,
- false));
- journal.add(new Mutation.Advance());
+        journal.add(new Mutation.Put(new Location(0, KEY), Bytes.utf8(value), Versioned.NEVER, true,
+                false));
+        journal.add(new Mutation.Advance());
         return Entry.of(new Position(term, index), Entry.Kind.COMMANDS,
                 MutationPayload.whole(NOW, journal.pieces()));
     }

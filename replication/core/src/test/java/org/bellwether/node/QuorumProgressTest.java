@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.request.RequestOrder;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
 package org.bellwether.node;
 
+import org.bellwether.store.NodeLimits;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,7 +20,7 @@ import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.Draft;
+import org.bellwether.store.Draft;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
@@ -53,13 +54,13 @@ public class ScriptExecutionTest {
             case "publish" -> draft.publish(KEY, digits(number + 1));
             case "discard" -> draft.discard();
             case "fail" -> throw new IllegalArgumentException("as it was told");
-            case "work" -> draft.addSteps(Limits.PROGRAM_STEPS_MAX);
+            case "work" -> draft.addSteps(NodeLimits.PROGRAM_STEPS_MAX);
             case "slow" -> {
                 // Each read takes a slice of its own.
                 for (int i = 0; i < 20; i++) {
-                    draft.addSteps(Limits.PROGRAM_STEPS_MAX);
+                    draft.addSteps(NodeLimits.PROGRAM_STEPS_MAX);
                     draft.withLoop(() -> {
-                        LockSupport.parkNanos(Limits.TURN_APPLY_TIME.toNanos());
+                        LockSupport.parkNanos(NodeLimits.TURN_APPLY_TIME.toNanos());
                         return true;
                     });
                 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.ClusterEvent;
+import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.Command;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.LocalCluster.RunningNode;

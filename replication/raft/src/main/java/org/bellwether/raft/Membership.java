@@ -17,7 +17,7 @@ import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Placement;
 import org.bellwether.api.RespAddresses;
-import org.bellwether.api.ScriptRecord;
+import org.bellwether.store.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;

@@ -1,5 +1,6 @@
 package org.bellwether.server.debug;
 
+import org.bellwether.store.StoreCatalog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
@@ -9,7 +10,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Setting;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
@@ -25,14 +25,14 @@ public final class DebugRoutes {
     private static final int SECONDS_DEFAULT = 5;
     private static final int SECONDS_MAX = 60;
 
-    private final KeyValueStore store;
+    private final StoreCatalog store;
     private final Executor loop;
     private final Supplier<List<String>> recentLog;
     private final Semaphore reporting = new Semaphore(1);
     private final Semaphore profiling = new Semaphore(1);
 
     /// @param recentLog called on any thread
-    public DebugRoutes(KeyValueStore store, Executor loop, Supplier<List<String>> recentLog) {
+    public DebugRoutes(StoreCatalog store, Executor loop, Supplier<List<String>> recentLog) {
         this.store = store;
         this.loop = loop;
         this.recentLog = recentLog;

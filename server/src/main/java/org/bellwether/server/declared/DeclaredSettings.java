@@ -45,7 +45,7 @@ record DeclaredSettings(Declaration file, int rulesVersion) {
             changes.remove(Setting.REDELIVER_ALL);
             changes.remove(Setting.REDELIVER_AUTO);
             changes.remove(Setting.REDELIVER_PREFIXES);
-        } else if ( isAmbiguous(Setting.REDELIVER_PREFIXES, changes)) {
+        } else if (isAmbiguous(Setting.REDELIVER_PREFIXES, changes)) {
             changes.remove(Setting.REDELIVER_ALL, "no");
             changes.remove(Setting.REDELIVER_AUTO, "no");
             for (var list : List.of(Setting.REDELIVER_PREFIXES, Setting.REDELIVER_EXCLUDE)) {

@@ -2,8 +2,8 @@ package org.bellwether.server.metrics;
 
 import java.util.Set;
 import java.util.TreeMap;
-import org.bellwether.api.KeyStatistics;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Setting;
 import org.bellwether.resp.statistics.ClientStatistics;
 import org.bellwether.resp.statistics.CommandCounters;

@@ -1,5 +1,6 @@
 package org.bellwether.server.start;
 
+import org.bellwether.request.RulesVersion;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -63,6 +64,11 @@ public final class PeerRequests {
     /// The cluster adds only one node for each nonce, so the request can be repeated.
     public static Answer join(NodeCalls calls, List<Address> contacts, Command.Join join) {
         try {
+            if (servesBelowFloor(calls, contacts)) {
+                return new Answer.Rejected("the cluster's version is below " + RulesVersion.FLOOR
+                        + "; upgrade the cluster first, or join with its own release",
+                        Answer.Reason.INVALID);
+            }
             var reply = calls.send(contacts, "POST",
                     "/v1/cluster/join?nonce=" + join.nonce() + "&name=" + escape(join.name())
                             + "&peer=" + escape(join.peer()) + "&http=" + escape(join.http())
@@ -81,6 +87,19 @@ public final class PeerRequests {
             return new Answer.Rejected("the answer is not that of a node: " + garbled.getMessage(),
                     Answer.Reason.INVALID);
         }
+    }
+
+    /// Such a cluster could make this node a voter before it exits, and so lose its quorum.
+    private static boolean servesBelowFloor(NodeCalls calls, List<Address> contacts)
+            throws Unanswered {
+        var status = calls.send(contacts, "GET", "/v1/cluster");
+        if (status.status() != 200) return false;
+        int version = JsonValues.parseObject(status.body()).get("rules") instanceof Map<?, ?> rules
+                ? field(rules, "version", Number.class).intValue()
+                : RulesVersion.V3;
+        // A new cluster has no version yet, and a node that is not ready may be replaying its log.
+        return version >= RulesVersion.V3 && version < RulesVersion.FLOOR
+                && calls.send(List.of(status.node()), "GET", "/readyz").status() == 200;
     }
 
     private static String escape(Object text) {

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Expiry;
-import org.bellwether.api.HistoryState;
+import org.bellwether.store.HistoryState;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.NoteEdit;

@@ -15,7 +15,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.node.Node;
 import org.bellwether.node.requests.SentForward;
 import org.bellwether.redis.RedisCommands;

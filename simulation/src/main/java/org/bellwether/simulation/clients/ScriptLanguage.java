@@ -1,8 +1,8 @@
 package org.bellwether.simulation.clients;
 
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.simulation.history.Operation;
 
 /// Lets a test supply scripts and their runner in a language, such as Lua, that this module does
@@ -26,7 +26,7 @@ public interface ScriptLanguage {
     }
 
     /// Called at each start of a node.
-    ProgramRunner newRunner(KeyValueStore node);
+    ProgramRunner newRunner(RedisStore node);
 
     Bytes encode(SingleKeyScript script);
 

@@ -19,7 +19,7 @@ import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.Item;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyRange;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;

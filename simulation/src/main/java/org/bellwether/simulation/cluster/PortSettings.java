@@ -1,7 +1,7 @@
 package org.bellwether.simulation.cluster;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
-import org.bellwether.api.Limits;
 import org.bellwether.resp.config.RespBounds;
 
 /// The limits of a simulated Redis port. A node opens one port for each that its clients ask for.
@@ -20,10 +20,11 @@ public record PortSettings(Duration timeout, boolean isNarrow) {
     RespBounds bounds() {
         int bytes = isNarrow ? KIB : KIB * KIB;
         var patience = Duration.ofMinutes(1);
-        return new RespBounds(Limits.RESP_CONNECTIONS_MAX,
-                isNarrow ? NARROW_PIPELINE : Limits.RESP_PIPELINE_MAX,
-                4 * bytes, bytes, isNarrow ? 2 : Limits.RESP_READS_MAX, bytes,
-                Limits.RESP_HELD_BYTES_MAX,
-                Limits.RESP_TRACKED_BYTES_MAX, patience, Duration.ofSeconds(5), patience, timeout);
+        return new RespBounds(NodeLimits.RESP_CONNECTIONS_MAX,
+                isNarrow ? NARROW_PIPELINE : NodeLimits.RESP_PIPELINE_MAX,
+                4 * bytes, bytes, isNarrow ? 2 : NodeLimits.RESP_READS_MAX, bytes,
+                NodeLimits.RESP_HELD_BYTES_MAX,
+                NodeLimits.RESP_TRACKED_BYTES_MAX, patience, Duration.ofSeconds(5), patience,
+                timeout);
     }
 }

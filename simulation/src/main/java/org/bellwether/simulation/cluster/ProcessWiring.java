@@ -1,7 +1,7 @@
 package org.bellwether.simulation.cluster;
 
-import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.RedisStore;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.log.LogStore;
 import org.bellwether.node.ReplaceableParts;
 import org.bellwether.simulation.world.Chance;
@@ -17,5 +17,5 @@ public interface ProcessWiring {
     ReplaceableParts newParts(Chance chance);
 
     /// @param ofRedis runs the scripts of Redis clients
-    ProgramRunner newScriptRunner(KeyValueStore node, ProgramRunner ofRedis);
+    ProgramRunner newScriptRunner(RedisStore node, ProgramRunner ofRedis);
 }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.node.Node;
 import org.bellwether.resp.RespBackend;

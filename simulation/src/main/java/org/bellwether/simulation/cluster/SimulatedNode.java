@@ -104,7 +104,7 @@ public final class SimulatedNode {
     public void bootstrap(JoinRecord record, List<Entry> entries) {
         isFounder = true;
         try {
- makeLog(record, entries);
+            makeLog(record, entries);
         } catch (IOException failed) {
             environment.world()
                     .violated("a log cannot be created: " + FailureText.describe(failed));

@@ -1,8 +1,8 @@
 package org.bellwether.simulation.cluster;
 
 import java.util.function.Consumer;
-import org.bellwether.api.ClusterEvent;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;

@@ -5,12 +5,12 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.Consumer;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Result;
 import org.bellwether.api.Sequence;
-import org.bellwether.api.WriteCaller;
+import org.bellwether.store.WriteCaller;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.FaultCounts;
 import org.bellwether.simulation.world.World;
@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 /// Stands between the Redis front end and its store, and makes the leader do what only large values
 /// cause in a real cluster: it stops sequences early, and fails writes for lack of room. It also
 /// counts what becomes of the sequences.
-record StrainedWrites(KeyValueStore store, World world,
+record StrainedWrites(RedisStore store, World world,
         Chance chance) implements InvocationHandler {
 
     private static final int SMALL_REPLY_BYTES_MAX = 600;
     /// One in so many pipelines with a short timeout does not wait for a full queue.
     private static final int IMPATIENT_PIPELINES = 5;
 
-    static KeyValueStore around(KeyValueStore store, World world, Chance chance) {
-        return (KeyValueStore) Proxy.newProxyInstance(KeyValueStore.class.getClassLoader(),
-                new Class<?>[]{KeyValueStore.class}, new StrainedWrites(store, world, chance));
+    static RedisStore around(RedisStore store, World world, Chance chance) {
+        return (RedisStore) Proxy.newProxyInstance(RedisStore.class.getClassLoader(),
+                new Class<?>[]{RedisStore.class}, new StrainedWrites(store, world, chance));
     }
 
     @Override

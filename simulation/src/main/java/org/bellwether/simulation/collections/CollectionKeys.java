@@ -3,7 +3,7 @@ package org.bellwether.simulation.collections;
 import java.time.Duration;
 import java.util.Locale;
 import org.bellwether.api.Amendment;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;

@@ -66,8 +66,8 @@ public final class Invariants {
 
     /// @param blind reports no violation, so that only the clients can find a bug
     public Invariants(World world, NodeId[] ids, int founders, List<Entry> firstEntries,
- boolean blind) {
- var bootstrap = firstEntries.getFirst();
+            boolean blind) {
+        var bootstrap = firstEntries.getFirst();
         this.violations = new Violations(world, blind);
         this.world = world;
         this.ids = ids;

@@ -7,14 +7,14 @@ import java.util.function.Supplier;
 import org.bellwether.api.Adopt;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Draft;
+import org.bellwether.store.Draft;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
@@ -117,7 +117,8 @@ final class AtomicWrite implements Draft {
 
     private boolean mayGrow(Command command) {
         if (command instanceof Command.InDatabase it) return mayGrow(it.command());
-        if (command instanceof Command.DefinedCall call) return execution.isLimitedByMaxmemory(call);
+        if (command instanceof Command.DefinedCall call)
+            return execution.isLimitedByMaxmemory(call);
         return !(command instanceof Command.Expire || command instanceof Command.Rename
                 || command.onlyRemoves());
     }

@@ -3,7 +3,7 @@ package org.bellwether.machine;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.api.ChangeFeed;
-import org.bellwether.api.Messages;
+import org.bellwether.store.Messages;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.Interest;

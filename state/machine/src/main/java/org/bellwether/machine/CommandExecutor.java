@@ -8,7 +8,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
-import org.bellwether.api.HistoryState;
+import org.bellwether.store.HistoryState;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.Limits;

@@ -1,11 +1,12 @@
 package org.bellwether.machine;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Draft;
+import org.bellwether.store.Draft;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -44,7 +45,7 @@ public final class DryRun {
 
     /// Returns the outcome that a command would have; null if it takes too long for the loop.
     public @Nullable Outcome tryOut(Command.Plain command) {
-        budget.setStepsMax(Limits.TURN_CALL_STEPS);
+        budget.setStepsMax(NodeLimits.TURN_CALL_STEPS);
         execution.setHeldBytesMax(Long.MAX_VALUE);
         try {
             return execution.perform(command);
@@ -53,14 +54,13 @@ public final class DryRun {
         }
     }
 
-
     /// Runs a script that may only read.
     ///
     /// @throws StorageException if the tables cannot be read
     public Run run(ProgramRunner runner, Bytes code) {
         var draft = new DryDraft();
         execution.setHeldBytesMax(heldBytesMax);
-        budget.setStepsMax(budget.steps() + Limits.PROGRAM_STEPS_MAX);
+        budget.setStepsMax(budget.steps() + NodeLimits.PROGRAM_STEPS_MAX);
         Refusal refusal;
         try {
             var output = runner.run(code, draft);
@@ -110,13 +110,13 @@ public final class DryRun {
                 throw unreadable;
             } catch (TurnOverException tooLong) {
                 isInterrupted = true;
-                steps += Limits.PROGRAM_STEPS_MAX;
+                steps += NodeLimits.PROGRAM_STEPS_MAX;
                 return new Outcome.Refused(tooManySteps());
             }
         }
 
         private Refusal tooManySteps() {
-            return new Refusal.OverLimit("program", steps, Limits.PROGRAM_STEPS_MAX, "steps");
+            return new Refusal.OverLimit("program", steps, NodeLimits.PROGRAM_STEPS_MAX, "steps");
         }
 
         /// Returns why a script that has ended with this output must be refused, or null.

@@ -1,12 +1,12 @@
 package org.bellwether.machine;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.LeaseEdit;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -58,9 +58,9 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
 
     private Outcome grant(LeaseEdit.Grant grant) {
         int leases = keyspace.catalog().coordination().leases();
-        if (leases >= Limits.LEASES_MAX) {
+        if (leases >= NodeLimits.LEASES_MAX) {
             return new Outcome.Refused(
-                    new Refusal.OverLimit("cluster", leases + 1L, Limits.LEASES_MAX, "leases"));
+                    new Refusal.OverLimit("cluster", leases + 1L, NodeLimits.LEASES_MAX, "leases"));
         }
         long id = grant.id() == Traits.NO_LEASE ? LeaseRow.newId(keyspace) : grant.id();
         keys.apply(
@@ -89,12 +89,13 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
         if (lease == null) return new Refusal.NoLease(id);
         if (current != null && Items.of(keyspace, key, current, 0).traits().lease() == id)
             return null;
-        if (lease.keys() >= Limits.LEASE_KEYS_MAX)
-            return new Refusal.OverLimit("lease", lease.keys() + 1L, Limits.LEASE_KEYS_MAX, "keys");
+        if (lease.keys() >= NodeLimits.LEASE_KEYS_MAX)
+            return new Refusal.OverLimit("lease", lease.keys() + 1L, NodeLimits.LEASE_KEYS_MAX,
+                    "keys");
         long bytes = (long) lease.keyBytes() + key.length();
-        return bytes <= Limits.LEASE_KEY_BYTES_MAX
+        return bytes <= NodeLimits.LEASE_KEY_BYTES_MAX
                 ? null
-                : new Refusal.OverLimit("lease", bytes, Limits.LEASE_KEY_BYTES_MAX,
+                : new Refusal.OverLimit("lease", bytes, NodeLimits.LEASE_KEY_BYTES_MAX,
                         "bytes of keys");
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
@@ -38,7 +39,7 @@ record LoggedCommands(CommandExecutor executor) {
         long bytes = 0;
         beginTransaction();
         long stepsBefore = executor.callSteps();
-        long stepsMax = Limits.TRANSACTION_STEPS_MAX;
+        long stepsMax = NodeLimits.TRANSACTION_STEPS_MAX;
         for (var step : transaction.steps()) {
             long steps = executor.callSteps() - stepsBefore;
             long addedSteps = addedSteps(step);
@@ -75,10 +76,10 @@ record LoggedCommands(CommandExecutor executor) {
     /// stay in memory until the entry ends.
     private @Nullable Refusal refusalByBlocks(Step step) {
         long bytes = executor.keyspace().changedBlockBytes();
-        return bytes > Limits.CHANGED_BLOCK_BYTES_MAX && step instanceof Command
+        return bytes > NodeLimits.CHANGED_BLOCK_BYTES_MAX && step instanceof Command
                 && addedSteps(step) > 0
                         ? new Refusal.OverLimit(Subject.TRANSACTION, bytes,
-                                Limits.CHANGED_BLOCK_BYTES_MAX, StagedBlocks.CHANGED_UNIT)
+                                NodeLimits.CHANGED_BLOCK_BYTES_MAX, StagedBlocks.CHANGED_UNIT)
                         : null;
     }
 
@@ -88,7 +89,7 @@ record LoggedCommands(CommandExecutor executor) {
         return switch (step) {
             case Command.DefinedCall any -> addedSteps(any.storeCall());
             case Read.DefinedQuery query -> addedSteps(query.storeCall());
-            case Command.Copy _, Command.Edit _ -> Limits.TRANSACTION_CALL_STEPS;
+            case Command.Copy _, Command.Edit _ -> NodeLimits.TRANSACTION_CALL_STEPS;
             case Command.InDatabase(var _, var command) -> addedSteps(command);
             case Read.InDatabase(var _, var read) -> addedSteps(read);
             case Command.Single _, Command.Batch _, Command.Expire _, Command.Rename _ -> 0;
@@ -98,7 +99,7 @@ record LoggedCommands(CommandExecutor executor) {
     }
 
     private static long addedSteps(StoreCall call) {
-        return Limits.TRANSACTION_CALL_STEPS
-                + (long) Limits.ARGUMENT_STEPS * call.arguments().size();
+        return NodeLimits.TRANSACTION_CALL_STEPS
+                + (long) NodeLimits.ARGUMENT_STEPS * call.arguments().size();
     }
 }

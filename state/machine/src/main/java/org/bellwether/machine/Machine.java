@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -7,10 +8,10 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
-import org.bellwether.api.KeyStatistics;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Messages;
+import org.bellwether.store.Messages;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
@@ -443,7 +444,7 @@ public final class Machine implements ChangeFeed {
             return new KeyReader(applied, runner(budget)).answer(0, read);
         } catch (TurnOverException tooLong) {
             return new Outcome.Refused(new Refusal.OverLimit("read", budget.steps(),
-                    Limits.TURN_CALL_STEPS, "steps"));
+                    NodeLimits.TURN_CALL_STEPS, "steps"));
         }
     }
 
@@ -451,7 +452,7 @@ public final class Machine implements ChangeFeed {
     /// can run on any thread.
     ///
     /// @param read     a [Read.Plain]
-    /// @param stepsMax see [Limits#CALL_STEPS_MAX]
+    /// @param stepsMax see [NodeLimits#CALL_STEPS_MAX]
     public Supplier<Outcome> prepareRead(View view, Read read, long stepsMax, int replyBytesMax,
             TurnBudget budget) {
         var runner = new CallRunner(calls, limits, stepsMax, replyBytesMax, budget);

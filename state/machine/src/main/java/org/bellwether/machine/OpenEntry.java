@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import org.bellwether.store.NodeLimits;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
@@ -8,7 +9,7 @@ import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
@@ -286,8 +287,8 @@ public final class OpenEntry {
         begin();
         if (!keyspace.catalog().settings().actsLike(chosenBy)) return;
         long freed = 0;
-        for (int i = 0; i < Limits.EVICTED_KEYS_MAX && freed < bytes && !chosen.isEmpty()
-                && !isFull() && keyspace.touchedBytes() < Limits.TURN_WORK_BYTES; i++) {
+        for (int i = 0; i < NodeLimits.EVICTED_KEYS_MAX && freed < bytes && !chosen.isEmpty()
+                && !isFull() && keyspace.touchedBytes() < NodeLimits.TURN_WORK_BYTES; i++) {
             var key = chosen.removeFirst();
             long before = bytes();
             execution.evict(key);
@@ -387,7 +388,7 @@ public final class OpenEntry {
     /// Whether further writes belong into the next entry.
     public boolean isFull() {
         return isSpoiled || bytes() >= limits.pieceBytes()
-                || heldBytes() >= Limits.ENTRY_WORK_BYTES;
+                || heldBytes() >= NodeLimits.ENTRY_WORK_BYTES;
     }
 
     /// Whether the entry must be appended: it has mutations, or its time has decided an outcome.

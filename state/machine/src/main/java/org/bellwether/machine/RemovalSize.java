@@ -1,7 +1,7 @@
 package org.bellwether.machine;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.storage.RowReader;
 
 /// Counts the rows of one entry that removes expired or flushed keys. Each node reads them in one
@@ -16,7 +16,7 @@ public final class RemovalSize {
 
     /// @return false if the entry is full without this row
     public boolean add(Bytes rowKey) {
-        if (bytes >= Limits.ENTRY_WORK_BYTES) return false;
+        if (bytes >= NodeLimits.ENTRY_WORK_BYTES) return false;
         var row = rows.get(rowKey);
         if (row != null) bytes += row.value().length();
         return true;

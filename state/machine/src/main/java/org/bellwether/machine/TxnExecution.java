@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -43,7 +44,7 @@ final class TxnExecution {
     private final WriteHost host;
     private final Work work;
     private final int keysMax;
-    private long replyBytesLeft = Limits.TXN_ANSWER_BYTES_MAX;
+    private long replyBytesLeft = NodeLimits.TXN_ANSWER_BYTES_MAX;
     /// Recorded keys that it has taken for absent. Its revision removes them, so that a read at that
     /// revision agrees.
     private final Set<Bytes> expired = new LinkedHashSet<>();
@@ -206,7 +207,7 @@ final class TxnExecution {
         replyBytesLeft -= bytes;
         if (replyBytesLeft >= 0) return;
         throw new RefusalException(new Refusal.OverLimit(Refusal.OverLimit.Subject.ANSWER,
-                Limits.TXN_ANSWER_BYTES_MAX - replyBytesLeft, Limits.TXN_ANSWER_BYTES_MAX,
+                NodeLimits.TXN_ANSWER_BYTES_MAX - replyBytesLeft, NodeLimits.TXN_ANSWER_BYTES_MAX,
                 "bytes"));
     }
 

@@ -3,7 +3,7 @@ package org.bellwether.machine;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyStatistics;
+import org.bellwether.store.KeyStatistics;
 import org.bellwether.api.Read;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.request.RequestDescription;

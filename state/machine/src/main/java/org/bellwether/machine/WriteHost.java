@@ -1,9 +1,8 @@
 package org.bellwether.machine;
 
 import java.util.function.Supplier;
-import org.bellwether.api.Draft;
+import org.bellwether.store.Draft;
 import org.bellwether.machine.tree.TurnBudget;
-import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;

@@ -27,7 +27,6 @@ import org.bellwether.api.Read;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptEdit;
-import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Sequence;
 import org.bellwether.api.Step;
@@ -114,7 +113,6 @@ class CommandCodecTest {
                 new Command.SetVoters(5), new Command.SetLeaseReads(true),
                 new Command.SetLeaseReads(false),
                 new Command.Program(Bytes.utf8("code")),
-                new Command.SetScripts(ScriptRecord.NONE.next(Bytes.utf8("scripts"))),
                 new ScriptEdit(1, ScriptEdit.Kind.APPEND, Bytes.utf8("more")),
                 new ScriptEdit(2, ScriptEdit.Kind.SHRINK, Bytes.EMPTY),
                 new Command.SetSecurity(SecurityRecord.NONE.next(Bytes.utf8("users"))),

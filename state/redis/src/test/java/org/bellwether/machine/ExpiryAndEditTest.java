@@ -110,7 +110,6 @@ class ExpiryAndEditTest {
         return keys;
     }
 
-
     // Puts and deletes.
 
     @Test

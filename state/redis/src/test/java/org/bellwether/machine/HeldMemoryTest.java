@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.storage.MemoryStorage;
 import static org.bellwether.redis.Calls.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -67,8 +68,8 @@ class HeldMemoryTest {
 
     private Outcome readLong(Machine machine, String line) {
         try (var view = large.tables.view()) {
-            return machine.prepareRead(view, query(line), Limits.LONG_READ_STEPS_MAX,
-                    Limits.LONG_READ_BYTES_MAX, TurnBudget.unlimited()).get();
+            return machine.prepareRead(view, query(line), NodeLimits.LONG_READ_STEPS_MAX,
+                    NodeLimits.LONG_READ_BYTES_MAX, TurnBudget.unlimited()).get();
         }
     }
 
@@ -76,7 +77,7 @@ class HeldMemoryTest {
     void aReadEndsWhenItsBudgetHasNoMoreMemory() {
         try (var view = large.tables.view()) {
             var read = large.machine.prepareRead(view, query("SORT_RO list ALPHA LIMIT 0 1"),
-                    Limits.LONG_READ_STEPS_MAX, Limits.LONG_READ_BYTES_MAX,
+                    NodeLimits.LONG_READ_STEPS_MAX, NodeLimits.LONG_READ_BYTES_MAX,
                     TurnBudget.unlimited().withMemory(bytes -> bytes <= HELD_BYTES_MAX));
             assertThrows(TurnOverException.class, read::get);
         }

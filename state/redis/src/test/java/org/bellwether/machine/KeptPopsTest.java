@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import org.bellwether.store.NodeLimits;
 import java.util.Map;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
@@ -9,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import org.bellwether.api.Limits;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.machine.scope.Take;
@@ -98,7 +98,7 @@ class KeptPopsTest {
     @Test
     void aPopThatIsTooLargeToReturnRunsWithoutProtection() {
         for (int i = 0; i < 9; i++)
-            machine.play("RPUSH q " + "j".repeat(Limits.KEPT_POP_BYTES_MAX / 8));
+            machine.play("RPUSH q " + "j".repeat(NodeLimits.KEPT_POP_BYTES_MAX / 8));
         machine.play("LPOP q 7; RETURN; LPOP q 9");
         assertEquals(9, machine.takes.getFirst().elements());
         assertEquals(Take.Fate.OVER_LIMIT, machine.takes.getFirst().fate());

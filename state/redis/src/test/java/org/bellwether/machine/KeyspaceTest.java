@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import org.bellwether.store.NodeLimits;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -14,7 +15,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Expiry;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
@@ -191,7 +191,8 @@ class KeyspaceTest {
         steps.add(new Command.Put(OTHER, OTHER));
         var outcomes = stepsOf(steps);
         long copies = outcomes.stream().takeWhile(Outcome.Applied.class::isInstance).count();
-        assertEquals(Limits.CHANGED_BLOCK_BYTES_MAX, (double) copies * ELEMENTS * ELEMENT.length(),
+        assertEquals(NodeLimits.CHANGED_BLOCK_BYTES_MAX,
+                (double) copies * ELEMENTS * ELEMENT.length(),
                 5e6);
         assertEquals(BLOCK_BYTES, exceededUnit(outcomes.get(999)));
         assertInstanceOf(Outcome.Applied.class, outcomes.getLast());

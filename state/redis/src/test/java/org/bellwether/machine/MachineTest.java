@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 class MachineTest {
     private static final Stamp NOW = new Stamp(LeadingMachine.START_MILLIS,
- LeadingMachine.START_MILLIS);
+            LeadingMachine.START_MILLIS);
     private static final Bytes K = Bytes.utf8("k");
     private static final Bytes L = Bytes.utf8("l");
 
@@ -155,7 +155,7 @@ class MachineTest {
     void malformedPayloadChangesNothing() {
         assertThrows(IllegalArgumentException.class,
                 () -> machine.apply(2, new byte[]{0, 0, 0, 1, 9}));
- assertEquals(1, storage.appliedIndex());
+        assertEquals(1, storage.appliedIndex());
     }
 
     /// Compares thousands of commands with a simple model.
@@ -167,14 +167,14 @@ class MachineTest {
             var model = new Model();
             for (long entry = 1; entry <= 100; entry++) {
                 var commands = new ArrayList<Command>();
- var expected = new ArrayList<Outcome>();
+                var expected = new ArrayList<Outcome>();
                 for (int i = random.nextInt(5); i >= 0; i--) {
                     var command = command(random, model.revision);
                     commands.add(command);
                     expected.add(model.perform(command));
                 }
                 assertEquals(expected, one.writeAll(NOW, commands.toArray(Command[]::new)),
- "seed " + seed);
+                        "seed " + seed);
             }
             assertEquals(model.table, contents(one.tables), "seed " + seed);
         }

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
-import org.bellwether.api.Draft;
+import org.bellwether.store.Draft;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NodeId;

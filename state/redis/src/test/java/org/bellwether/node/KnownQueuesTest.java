@@ -19,7 +19,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.machine.keyspace.KnownQueueRows;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.queues.QueueFigures;

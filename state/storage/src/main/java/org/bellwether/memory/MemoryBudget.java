@@ -1,5 +1,6 @@
 package org.bellwether.memory;
 
+import org.bellwether.store.NodeLimits;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.bellwether.api.Limits;
@@ -72,7 +73,7 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes, bo
 
     /// Requests and unread replies on all ports.
     public long clientBytes() {
-        return Math.max(Limits.RESP_REPLY_BYTES_MAX, heapBytes / 4);
+        return Math.max(NodeLimits.RESP_REPLY_BYTES_MAX, heapBytes / 4);
     }
 
     /// The elements that one command collects, with its reply.
@@ -83,7 +84,7 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes, bo
     /// The reply of one slow read. On a small heap too, it can return what a write has stored.
     public int replyBytes() {
         return Math.clamp(heapBytes / 12, (int) Math.min(Limits.WRITE_BYTES_MIN, heapBytes / 6),
-                Limits.LONG_READ_BYTES_MAX);
+                NodeLimits.LONG_READ_BYTES_MAX);
     }
 
     /// The strings and tables of one script.
@@ -93,12 +94,12 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes, bo
 
     /// The texts of scripts that are not replicated, and again the compiled scripts.
     public long scriptCacheBytes() {
-        return Math.min(heapBytes / 32, Limits.SCRIPT_CACHE_BYTES_MAX);
+        return Math.min(heapBytes / 32, NodeLimits.SCRIPT_CACHE_BYTES_MAX);
     }
 
     /// The keys that the clients of one port have cached.
     public long trackedKeyBytes() {
-        return Math.min(heapBytes / 16, Limits.RESP_TRACKED_BYTES_MAX);
+        return Math.min(heapBytes / 16, NodeLimits.RESP_TRACKED_BYTES_MAX);
     }
 
     /// The channels and patterns of other nodes' subscribers.

@@ -8,7 +8,7 @@ import org.bellwether.memory.MemoryAccount;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards all calls to another storage. Subclasses observe them or inject faults, in tests and
-/// in `bell simulate`, which is why it is shipped.
+/// in `build/simulate`, which is why it is shipped.
 public class ForwardingStorage implements Storage {
     protected final Storage real;
 

@@ -61,7 +61,7 @@ class ArchitectureTest {
             layer("api"),
             layer("lua"),
             layer("disk").libraries(SLF4J),
-            layer("basics").of("fields", "jobs", "request", "memory", "text", "checks"),
+            layer("basics").of("fields", "store", "jobs", "request", "memory", "text", "checks"),
             layer("raft"),
             layer("log").uses("disk", "raft").libraries(SLF4J),
             layer("storage").of("storage").uses("disk"),
@@ -91,10 +91,10 @@ class ArchitectureTest {
                             "io.prometheus..", "com.fasterxml.uuid.."),
             layer("embedded").uses("frontend", "server").libraries(JAVAX),
             layer("simulation").uses("disk", "raft", "log", "storage", "machine", "redis",
-                    "transport", "node", "frontend", "resp").libraries(NETTY),
+                    "transport", "node", "frontend", "resp").libraries(NETTY, "picocli.."),
             layer("cli")
                     .uses("disk", "raft", "storage", "redis", "node", "importing", "archive",
-                            "frontend", "http", "resp", "etcd", "server", "simulation")
+                            "frontend", "http", "resp", "etcd", "server")
                     .libraries(JAVAX, "com.sun.net.httpserver", SLF4J, "picocli..",
                             "ch.qos.logback.."));
     private static final List<String> SELF_CONTAINED = List.of("api", "lua", "disk");

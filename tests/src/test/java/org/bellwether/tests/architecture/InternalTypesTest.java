@@ -9,10 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Some released types of `api` are not meant for applications. Their Javadoc says so.
+/// The sealed `Command` keeps some types in `api` that are not meant for applications. Their Javadoc
+/// says so.
 class InternalTypesTest {
     private static final Path API = Path.of("../api/src/main/java/org/bellwether/api");
-    private static final int RELEASED = 27;
+    private static final int COUNT = 10;
 
     private static List<String> internalTypes() throws IOException {
         var names = new ArrayList<String>();
@@ -28,7 +29,7 @@ class InternalTypesTest {
     @Test
     void apiGetsNoMoreOfThem() throws IOException {
         var types = internalTypes();
-        assertEquals(RELEASED, types.size(),
+        assertEquals(COUNT, types.size(),
                 "a new internal type belongs to another module: " + types);
     }
 

@@ -151,7 +151,8 @@ class InstallationTest {
         kubernetes.importReleasedImage(commit, "localhost/bellwether:" + old);
         release.shell.run(
                 "git archive --prefix %s/ %s:packaging | tar -x -C $K".formatted(old, commit));
-        release.shell.run("helm install bellwether $K/" + old + "/chart --set image.tag=" + old + VALUES + WAIT);
+        release.shell.run("helm install bellwether $K/" + old + "/chart --set image.tag=" + old
+                + VALUES + WAIT);
         release.awaitVoters(3);
     }
 
@@ -195,7 +196,8 @@ class InstallationTest {
         release.awaitVoters(3);
         var images = release.shell.run("for pod in 0 1 2; do kubectl get pod bellwether-$pod"
                 + " -o jsonpath='{.spec.containers[0].image}'; echo; done");
-        assertEquals(oldPods, images.lines().filter(line -> line.endsWith(PREVIOUS)).count(), images);
+        assertEquals(oldPods, images.lines().filter(line -> line.endsWith(PREVIOUS)).count(),
+                images);
     }
 
     /// The real scheduler places the pods on hosts that have no kubelet.

@@ -1,5 +1,6 @@
 package org.bellwether.tests.etcd;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.bellwether.api.Limits;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.tests.harness.BellProcess;
@@ -29,7 +29,7 @@ class EtcdSnapshotTest {
             for (int i = 0; i < 10; i++)
                 node.gateway.put("key" + i, "x".repeat(500_000));
             // Each call must release its backup.
-            for (int i = 0; i <= Limits.BACKUPS_MAX; i++) {
+            for (int i = 0; i <= NodeLimits.BACKUPS_MAX; i++) {
                 try (var save = BellProcess.startAs(List.of("etcdctl", "--dial-timeout=30s"),
                         "--endpoints", node.address.toString(), "snapshot", "save",
                         file.toString())) {

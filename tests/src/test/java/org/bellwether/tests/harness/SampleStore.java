@@ -1,5 +1,9 @@
 package org.bellwether.tests.harness;
 
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.store.HistoryState;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.api.Settings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -9,23 +13,23 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
-import org.bellwether.api.Backup;
+import org.bellwether.store.Backup;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.CatchUp;
-import org.bellwether.api.ClusterEvent;
+import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
-import org.bellwether.api.Comparison;
+import org.bellwether.store.Comparison;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Item;
 import org.bellwether.api.KeyRange;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Listing;
+import org.bellwether.store.Listing;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.NodeView;
+import org.bellwether.store.NodeView;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
@@ -76,9 +80,6 @@ public final class SampleStore implements KeyValueStore {
         return new Item(key, new Versioned(key, ONE, ONE, 1, 1), new Traits(1, "a/b", "gzip"),
                 Item.STRING, key.length());
     }
-
-    @Override
-    public void expect(List<Bytes> keys) {}
 
     /// The listing has two keys, of which the second is not UTF-8.
     @Override
@@ -199,5 +200,50 @@ public final class SampleStore implements KeyValueStore {
     @Override
     public Limits limits() {
         return Limits.DEFAULT;
+    }
+
+    @Override
+    public Backup backupWithCaKeys() {
+        return backup();
+    }
+
+    @Override
+    public Outcome.@Nullable Overloaded backupRefusal() {
+        return null;
+    }
+
+    @Override
+    public long stalledNanos() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public @Nullable KeyStatistics statistics() {
+        return null;
+    }
+
+    @Override
+    public SecurityRecord security() {
+        return SecurityRecord.NONE;
+    }
+
+    @Override
+    public Settings settings() {
+        return Settings.DEFAULT;
+    }
+
+    @Override
+    public Limits writeLimits() {
+        return limits();
+    }
+
+    @Override
+    public HistoryState historyOf(KeyRange range) {
+        return HistoryState.FORBIDDEN;
+    }
+
+    @Override
+    public boolean isLeaseOf(long id, String user) {
+        return false;
     }
 }

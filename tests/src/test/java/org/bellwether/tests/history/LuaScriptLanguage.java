@@ -1,5 +1,6 @@
 package org.bellwether.tests.history;
 
+import org.bellwether.store.RedisStore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.security.MessageDigest;
@@ -12,9 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Draft;
-import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.Draft;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.frontend.security.ClusterSecurity;
@@ -47,7 +47,7 @@ final class LuaScriptLanguage implements ScriptLanguage {
     }
 
     @Override
-    public ProgramRunner newRunner(KeyValueStore node) {
+    public ProgramRunner newRunner(RedisStore node) {
         var scripts = new RespScripts(node, ClusterSecurity.alwaysOpen(Runnable::run));
         return (code, draft) -> scripts.run(code, drafts.apply(draft));
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
-import org.bellwether.api.Draft;
+import org.bellwether.store.Draft;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Step;
 import org.bellwether.simulation.Report;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Lua scripts on simulated clusters with random faults. `bell simulate` sends no Lua, so a failed seed is replayed here: run
+/// Lua scripts on simulated clusters with random faults. `build/simulate` sends no Lua, so a failed seed is replayed here: run
 /// the long test with `-Dscripts.seed=S -Dscripts.seeds=1`.
 class SimulatedScriptsTest {
     private static final long SEEDS_MAX = 20;

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.KeyValueClient;
 import org.bellwether.cli.CommandLineSurface;
 import org.bellwether.cli.OptionsReference;
 import org.junit.jupiter.api.Test;
@@ -25,8 +25,8 @@ class ReleasedSurfaceTest {
     @Test
     void javaApi() throws Exception {
         // A method may move to an interface of its type.
-        compare("api.txt", ApiSurface.lines(KeyValueStore.class, true),
-                ApiSurface.lines(KeyValueStore.class, false));
+        compare("api.txt", ApiSurface.lines(KeyValueClient.class, true),
+                ApiSurface.lines(KeyValueClient.class, false));
     }
 
     @Test
@@ -45,7 +45,7 @@ class ReleasedSurfaceTest {
                     .split("; ", -1)));
         }
         var unlisted = new TreeSet<String>();
-        ApiSurface.toImplement(KeyValueStore.class).forEach((type, methods) -> {
+        ApiSurface.toImplement(KeyValueClient.class).forEach((type, methods) -> {
             var known = released.get(type);
             if (known == null) {
                 unlisted.add(type + ": " + String.join("; ", methods));

@@ -117,10 +117,11 @@ class RollingUpgradeTest {
     @ParameterizedTest
     @ValueSource(strings = {"rocksdb", "memory"})
     void leasesHistoryAndIdempotencyKeysWorkInAMixedCluster(String storage) {
- create(PREVIOUS, "--storage", storage);
+        create(PREVIOUS, "--storage", storage);
         var application = new CoordinatingApplication(node -> address(node, 0));
 
-        for (var program : List.<Function<String[], BellProcess>>of(BellProcess::start, PREVIOUS::start)) {
+        for (var program : List.<Function<String[], BellProcess>>of(BellProcess::start,
+                PREVIOUS::start)) {
             for (int node : NODES) {
                 restart(node, program);
                 for (int leader : NODES) {
@@ -178,7 +179,7 @@ class RollingUpgradeTest {
 
     @Test
     void upgradedClusterBecomesSecureWhileClientsWrite() throws InterruptedException {
- create(OldRelease.FIRST);
+        create(OldRelease.FIRST);
         var login = new AtomicReference<>(Credentials.NONE);
         var acknowledged = new ConcurrentSkipListSet<String>();
         var writes = new AtomicBoolean(true);
@@ -276,6 +277,18 @@ class RollingUpgradeTest {
         Typed.run(Exit.OK, "verify", "--node", http(1));
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"FIRST", "V0_5_0"})
+    void nodeDoesNotJoinAnOlderCluster(OldRelease release) {
+        start(1, release::start, "--new");
+        ask(1, client -> client.set("key", "value"));
+        try (var tooNew = BellProcess.start(options(2, "--join", http(1)))) {
+            assertNotEquals(Exit.OK, tooNew.awaitExit());
+            assertTrue(tooNew.text().contains("upgrade the cluster first"), tooNew::text);
+        }
+        assertFalse(status().contains("n2"));
+    }
+
     /// Only the upgraded node has the last write, so only it can be elected.
     @ParameterizedTest
     @EnumSource(names = {"FIRST", "V0_5_0"})
@@ -297,7 +310,7 @@ class RollingUpgradeTest {
 
     @Test
     void upgradeFailsWhileTheLeaderIsOlderThanAnotherNode() {
- create(PREVIOUS);
+        create(PREVIOUS);
         Typed.run(Exit.OK, "upgrade", "--node", http(1), "--timeout", "30s");
         restart(2, BellProcess::start);
         transferTo(1);

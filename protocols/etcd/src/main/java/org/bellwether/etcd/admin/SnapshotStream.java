@@ -3,7 +3,7 @@ package org.bellwether.etcd.admin;
 import com.google.protobuf.ByteString;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import org.bellwether.api.Backup;
+import org.bellwether.store.Backup;
 import org.bellwether.api.Outcome;
 import org.bellwether.etcd.proto.Header;
 import org.bellwether.etcd.proto.SnapshotResponse;

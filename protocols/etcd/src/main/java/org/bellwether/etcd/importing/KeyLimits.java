@@ -1,5 +1,6 @@
 package org.bellwether.etcd.importing;
 
+import org.bellwether.store.NodeLimits;
 import java.util.HashMap;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Traits;
@@ -29,10 +30,10 @@ final class KeyLimits {
             requireFits(key);
             if (key.getLease() == Traits.NO_LEASE) continue;
             require(key, leaseKeys.merge(key.getLease(), 1, Integer::sum), "keys in its lease",
-                    Limits.LEASE_KEYS_MAX);
+                    NodeLimits.LEASE_KEYS_MAX);
             require(key, leaseBytes.merge(key.getLease(), key.getKey().size(), Integer::sum),
-                    "bytes of keys in its lease", Limits.LEASE_KEY_BYTES_MAX);
-            require(key, leaseKeys.size() - 1, "other leases before it", Limits.LEASES_MAX - 1);
+                    "bytes of keys in its lease", NodeLimits.LEASE_KEY_BYTES_MAX);
+            require(key, leaseKeys.size() - 1, "other leases before it", NodeLimits.LEASES_MAX - 1);
         }
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.etcd.keys;
 
+import org.bellwether.store.StoreRequests;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.KeyRange;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
@@ -27,7 +27,7 @@ final class EventCollector {
     /// The first try does not wait, because an empty last page would wait for new changes.
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(1);
 
-    private final KeyValueStore store;
+    private final StoreRequests store;
     private final ScheduledExecutorService loop;
     private final Wanted wanted;
     private final LongPredicate tryHold;
@@ -55,7 +55,7 @@ final class EventCollector {
     }
 
     /// @param tryHold sets the memory of this collector, and returns false if that is too much
-    EventCollector(KeyValueStore store, ScheduledExecutorService loop, Wanted wanted,
+    EventCollector(StoreRequests store, ScheduledExecutorService loop, Wanted wanted,
             LongPredicate tryHold, Consumer<Collected> done) {
         this.store = store;
         this.loop = loop;

@@ -67,8 +67,7 @@ public final class LeaseService {
 
     private void grant(Rpc rpc, LeaseGrantRequest request) {
         node.tryWrite(rpc, grantOf(request, rpc.store().login().user()), outcome -> {
-            if (outcome instanceof Outcome.Refused(Refusal.Conflict _) && request.getID() != 0
-)
+            if (outcome instanceof Outcome.Refused(Refusal.Conflict _) && request.getID() != 0)
                 throw RpcError.Known.LEASE_EXISTS.error();
             var lease = leaseIn(outcome);
             rpc.answer(responseFor(lease.id()).setTTL(lease.ttlMillis() / 1_000).build());

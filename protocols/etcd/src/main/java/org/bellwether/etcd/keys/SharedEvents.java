@@ -11,7 +11,7 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.etcd.keys.EventCollector.Collected;
 import org.bellwether.etcd.keys.EventCollector.Wanted;
 import org.bellwether.etcd.rpc.Rpc;

@@ -1,5 +1,6 @@
 package org.bellwether.etcd.rpc;
 
+import org.bellwether.store.NodeLimits;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.bootstrap.ServerBootstrap;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
-import org.bellwether.api.Limits;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.KeepAlive;
@@ -52,7 +52,7 @@ public final class RpcServer implements FrontEnd {
         this.routes = routes;
         this.tls = new TlsProfile(PROTOCOLS, clientAuthorities);
         this.port = new ClientPort<>("etcd clients", host.store().limits().httpConnectionsMax(),
-                Math.min(Limits.HTTP_HELD_BYTES_MAX, MemoryBudget.ofProcess().clientBytes()),
+                Math.min(NodeLimits.HTTP_HELD_BYTES_MAX, MemoryBudget.ofProcess().clientBytes()),
                 host.loop().ticker());
         this.writes = new WriteQueue(host.store(), host.loop(), port.memory());
         this.tokens = new TokenRenewals(host.store(), host.security());

@@ -3,7 +3,7 @@ package org.bellwether.etcd.rpc;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.Login;

@@ -15,7 +15,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyRange;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.etcd.EtcdCluster;
 import org.bellwether.etcd.keys.EventCollector.Collected;
 import org.bellwether.etcd.proto.WatchCreateRequest;

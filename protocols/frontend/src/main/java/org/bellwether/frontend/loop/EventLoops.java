@@ -1,5 +1,6 @@
 package org.bellwether.frontend.loop;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.frontend.connections.FatalErrors;
 import java.util.function.Consumer;
 import java.util.concurrent.Executor;
@@ -30,7 +31,6 @@ import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import org.bellwether.api.Limits;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.SocketLoops;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +121,8 @@ public final class EventLoops implements AutoCloseable {
         return new DefaultThreadFactory(poolName, false) {
             @Override
             protected Thread newThread(Runnable task, String name) {
-                return new FastThreadLocalThread(errors, task, name, Limits.PROGRAM_STACK_BYTES);
+                return new FastThreadLocalThread(errors, task, name,
+                        NodeLimits.PROGRAM_STACK_BYTES);
             }
         };
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;

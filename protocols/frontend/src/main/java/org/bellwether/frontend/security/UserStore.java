@@ -1,29 +1,31 @@
 package org.bellwether.frontend.security;
 
+import java.util.function.Supplier;
+import org.bellwether.api.KeyRange;
+import org.bellwether.store.HistoryState;
+import org.bellwether.store.KeyStatistics;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
-import org.bellwether.api.Backup;
+import org.bellwether.store.Backup;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.ClusterEvent;
+import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
-import org.bellwether.api.Comparison;
+import org.bellwether.store.Comparison;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Listing;
-import org.bellwether.api.NodeView;
+import org.bellwether.store.Listing;
+import org.bellwether.store.NodeView;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
-import org.bellwether.api.ReadCaller;
+import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Refusal;
-import org.bellwether.api.ScriptEdit;
-import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
@@ -159,11 +161,6 @@ public final class UserStore implements KeyValueStore {
     }
 
     @Override
-    public void expect(List<Bytes> keys) {
-        store.expect(keys);
-    }
-
-    @Override
     public void list(Bytes prefix, Consistency consistency, Duration timeout,
             Consumer<? super Listing> opened, Consumer<? super Outcome> refused) {
         if (!isRefused(access().checkListing(prefix), refused))
@@ -173,9 +170,18 @@ public final class UserStore implements KeyValueStore {
     /// @throws IllegalStateException if the client is no administrator, which the front end has to check first
     @Override
     public @Nullable Backup backup() {
+        return recorded(store::backup);
+    }
+
+    @Override
+    public @Nullable Backup backupWithCaKeys() {
+        return recorded(store::backupWithCaKeys);
+    }
+
+    private @Nullable Backup recorded(Supplier<@Nullable Backup> start) {
         if (!access().isAdmin())
             throw new IllegalStateException("a backup for a client without permission");
-        var backup = store.backup();
+        var backup = start.get();
         if (security.settings() != null) {
             record("backup", backup == null ? "" : "revision " + backup.revision(),
                     backup == null ? AuditRecord.UNAVAILABLE : AuditRecord.OK);
@@ -223,16 +229,6 @@ public final class UserStore implements KeyValueStore {
     }
 
     @Override
-    public ScriptRecord scripts() {
-        return store.scripts();
-    }
-
-    @Override
-    public @Nullable ScriptEdit scriptsAfter(long version, int length) {
-        return store.scriptsAfter(version, length);
-    }
-
-    @Override
     public Settings settings() {
         return store.settings();
     }
@@ -245,5 +241,25 @@ public final class UserStore implements KeyValueStore {
     @Override
     public Limits writeLimits() {
         return store.writeLimits();
+    }
+
+    @Override
+    public long stalledNanos() {
+        return store.stalledNanos();
+    }
+
+    @Override
+    public @Nullable KeyStatistics statistics() {
+        return store.statistics();
+    }
+
+    @Override
+    public HistoryState historyOf(KeyRange range) {
+        return store.historyOf(range);
+    }
+
+    @Override
+    public boolean isLeaseOf(long id, String user) {
+        return store.isLeaseOf(id, user);
     }
 }

@@ -7,7 +7,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import java.net.InetAddress;
 import java.util.Base64;
 import java.util.function.Consumer;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.ClusterSecurity.Answer;
 import org.bellwether.frontend.security.JoinToken;

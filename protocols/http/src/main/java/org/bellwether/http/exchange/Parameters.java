@@ -1,5 +1,6 @@
 package org.bellwether.http.exchange;
 
+import org.bellwether.store.StoreCatalog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Base64;
@@ -7,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +111,7 @@ public final class Parameters {
     }
 
     /// Parses the remaining parameters, which can only be options such as `timeout`.
-    public Options remainingOptions(KeyValueStore store) {
+    public Options remainingOptions(StoreCatalog store) {
         if (remaining.containsKey("key")) throw BadRequest.of("this request takes no key");
         return Options.of(remaining, store.limits());
     }

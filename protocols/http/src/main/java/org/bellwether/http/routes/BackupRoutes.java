@@ -1,13 +1,13 @@
 package org.bellwether.http.routes;
 
+import org.bellwether.store.StoreCopies;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
 import java.util.function.Consumer;
-import org.bellwether.api.Backup;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.Backup;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.ProblemResponse;
@@ -21,9 +21,9 @@ public final class BackupRoutes {
     private static final AsciiString KEYS = AsciiString.cached("KV-Backup-Keys");
     private static final AsciiString REVISION = AsciiString.cached("KV-Backup-Revision");
 
-    private final KeyValueStore store;
+    private final StoreCopies store;
 
-    public BackupRoutes(KeyValueStore store) {
+    public BackupRoutes(StoreCopies store) {
         this.store = store;
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.http.routes;
 
+import org.bellwether.store.StoreStatus;
 import io.netty.handler.codec.http.HttpMethod;
 import java.time.Duration;
 import java.util.Objects;
@@ -7,8 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyStatistics;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyStatistics;
 import org.bellwether.api.Limits;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
@@ -25,12 +25,12 @@ public final class KeyStatisticsRoutes {
     private static final int SECONDS_MAX = 30;
     private static final int OBSERVERS_MAX = 2;
 
-    private final KeyValueStore store;
+    private final StoreStatus store;
     private final ScheduledExecutorService loop;
     private final NodeReports reports;
     private int observers;
 
-    public KeyStatisticsRoutes(KeyValueStore store, ScheduledExecutorService loop,
+    public KeyStatisticsRoutes(StoreStatus store, ScheduledExecutorService loop,
             NodeReports reports) {
         this.store = store;
         this.loop = loop;

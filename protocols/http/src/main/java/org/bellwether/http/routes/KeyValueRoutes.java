@@ -1,9 +1,9 @@
 package org.bellwether.http.routes;
 
+import org.bellwether.store.StoreCatalog;
 import io.netty.handler.codec.http.HttpMethod;
 import java.time.Duration;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.Options;
@@ -18,10 +18,10 @@ public final class KeyValueRoutes {
     static final String PREFIX = "/v1/kv/";
     static final String PATH_WITHOUT_KEY = "/v1/kv";
 
-    private final KeyValueStore store;
+    private final StoreCatalog store;
     private final ListingRoute listing;
 
-    public KeyValueRoutes(KeyValueStore store, ListingRoute listing) {
+    public KeyValueRoutes(StoreCatalog store, ListingRoute listing) {
         this.store = store;
         this.listing = listing;
     }

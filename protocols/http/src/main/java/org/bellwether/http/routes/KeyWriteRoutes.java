@@ -1,5 +1,6 @@
 package org.bellwether.http.routes;
 
+import org.bellwether.store.StoreCatalog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -16,7 +17,6 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.KeyRange;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -43,9 +43,9 @@ public final class KeyWriteRoutes {
     private static final AsciiString TOKEN = AsciiString.cached("KV-Token");
     private static final AsciiString ACKED = AsciiString.cached("KV-Acked");
 
-    private final KeyValueStore store;
+    private final StoreCatalog store;
 
-    public KeyWriteRoutes(KeyValueStore store) {
+    public KeyWriteRoutes(StoreCatalog store) {
         this.store = store;
     }
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.LongFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterView;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;

@@ -14,7 +14,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import java.time.Duration;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Member;
 import org.bellwether.api.Outcome;
 import org.bellwether.archive.backups.BackupHealth;

@@ -6,7 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;

@@ -1,9 +1,9 @@
 package org.bellwether.http.routes;
 
+import org.bellwether.store.StoreCatalog;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.function.Function;
 import org.bellwether.api.Condition;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.Txn;
@@ -25,9 +25,9 @@ public final class TxnRoutes {
     private static final String TXN = "/v1/txn";
     private static final String BATCH = "/v1/batch";
 
-    private final KeyValueStore store;
+    private final StoreCatalog store;
 
-    public TxnRoutes(KeyValueStore store) {
+    public TxnRoutes(StoreCatalog store) {
         this.store = store;
     }
 

@@ -2,7 +2,7 @@ package org.bellwether.http.routes;
 
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.UncheckedIOException;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;

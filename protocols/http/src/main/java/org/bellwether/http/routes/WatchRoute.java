@@ -1,5 +1,6 @@
 package org.bellwether.http.routes;
 
+import org.bellwether.store.StoreCatalog;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -16,7 +17,6 @@ import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.KeyRange;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -39,7 +39,7 @@ public final class WatchRoute {
     /// A text can have many megabytes, so it is kept only while its watchers are being answered.
     private static final int SHARED_MILLIS = 100;
 
-    private final KeyValueStore store;
+    private final StoreCatalog store;
     private final EventLoop loop;
     /// Watchers of the same keys get the same changes, one after the other.
     private final Deque<SharedText> texts = new ArrayDeque<>();
@@ -55,7 +55,7 @@ public final class WatchRoute {
         }
     }
 
-    public WatchRoute(KeyValueStore store, EventLoop loop) {
+    public WatchRoute(StoreCatalog store, EventLoop loop) {
         this.store = store;
         this.loop = loop;
     }

@@ -6,7 +6,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.NodeView;
+import org.bellwether.store.NodeView;
 import org.bellwether.resp.session.RespPortState;
 import org.jspecify.annotations.Nullable;
 

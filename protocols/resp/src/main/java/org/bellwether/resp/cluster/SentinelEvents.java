@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.NodeView;
+import org.bellwether.store.NodeView;
 import org.bellwether.resp.session.RespPortState;
 import org.jspecify.annotations.Nullable;
 

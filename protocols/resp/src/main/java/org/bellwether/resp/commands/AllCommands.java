@@ -1,8 +1,8 @@
 package org.bellwether.resp.commands;
 
+import org.bellwether.store.NodeLimits;
 import java.util.List;
 import java.util.stream.Stream;
-import org.bellwether.api.Limits;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.resp.cluster.ClusterCommands;
 import org.bellwether.resp.cluster.LeadershipCommands;
@@ -22,7 +22,7 @@ public final class AllCommands {
 
     /// Returns a table that belongs to no node.
     public static CommandTable<ServedCommand> table() {
-        return table(new NodeScripts(Limits.PROGRAM_TIME), RedisConf.NONE);
+        return table(new NodeScripts(NodeLimits.PROGRAM_TIME), RedisConf.NONE);
     }
 
     public static CommandTable<ServedCommand> table(NodeScripts scripts, RedisConf conf) {

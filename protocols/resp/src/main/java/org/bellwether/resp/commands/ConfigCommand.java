@@ -180,7 +180,7 @@ final class ConfigCommand {
         var edit = editIn(session, arguments);
         setLocally(node, edit);
         store(session, edit, _ -> node.dropLocal(edit, () -> {
-            }));
+        }));
         out.ok();
     }
 

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyStatistics;
+import org.bellwether.store.KeyStatistics;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;

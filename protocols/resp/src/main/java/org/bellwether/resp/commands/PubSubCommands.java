@@ -1,5 +1,6 @@
 package org.bellwether.resp.commands;
 
+import org.bellwether.store.NodeLimits;
 import static org.bellwether.redis.command.CommandFlag.FAST;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
@@ -9,7 +10,6 @@ import static org.bellwether.redis.command.CommandFlag.STALE;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.Arguments;
@@ -168,9 +168,9 @@ final class PubSubCommands {
                             || pattern != null && pattern.matches(name.array()))
                     .toList();
             long bytes = names.stream().mapToLong(Bytes::length).sum();
-            if (bytes > Limits.RESP_REPLY_BYTES_MAX) {
+            if (bytes > NodeLimits.RESP_REPLY_BYTES_MAX) {
                 throw new CommandError("ERR " + new Refusal.OverLimit("reply", bytes,
-                        Limits.RESP_REPLY_BYTES_MAX, "bytes"));
+                        NodeLimits.RESP_REPLY_BYTES_MAX, "bytes"));
             }
             ReplyFormats.writeKeys(names, out);
         };

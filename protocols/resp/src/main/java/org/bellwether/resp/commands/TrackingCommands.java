@@ -1,9 +1,9 @@
 package org.bellwether.resp.commands;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
@@ -118,8 +118,8 @@ final class TrackingCommands {
                 }
             }
             if (bcast && prefixes.isEmpty()) prefixes.add(Bytes.EMPTY);
-            if (known.size() + prefixes.size() > Limits.RESP_PREFIXES_MAX) {
-                throw new CommandError("ERR a client has at most " + Limits.RESP_PREFIXES_MAX
+            if (known.size() + prefixes.size() > NodeLimits.RESP_PREFIXES_MAX) {
+                throw new CommandError("ERR a client has at most " + NodeLimits.RESP_PREFIXES_MAX
                         + " prefixes");
             }
             var mode = bcast ? Mode.BCAST : optin ? Mode.OPTIN : optout ? Mode.OPTOUT : Mode.READ;

@@ -1,11 +1,11 @@
 package org.bellwether.resp.commands;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Command;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
@@ -52,7 +52,7 @@ final class Transaction implements ReplyFormat {
     }
 
     private static final String OUT_OF_MEMORY = "ERR the replies before this one take more than "
-            + Limits.RESP_REPLY_BYTES_MAX + " bytes; nothing was done";
+            + NodeLimits.RESP_REPLY_BYTES_MAX + " bytes; nothing was done";
     /// They are all compiled in one turn of the loop.
     private static final int LOADED_SCRIPT_BYTES_MAX = 256 * 1024;
 
@@ -250,7 +250,7 @@ final class Transaction implements ReplyFormat {
                 case Part.Immediate immediate -> {
                     // A short command can have a reply of 100 kB, and all replies are written in one turn.
                     int start = out.pendingBytes();
-                    if (immediateBytes > Limits.RESP_REPLY_BYTES_MAX) {
+                    if (immediateBytes > NodeLimits.RESP_REPLY_BYTES_MAX) {
                         out.error(OUT_OF_MEMORY);
                     } else {
                         write(immediate, out);

@@ -1,5 +1,6 @@
 package org.bellwether.resp.commands;
 
+import org.bellwether.store.NodeLimits;
 import static org.bellwether.redis.command.CommandFlag.ALLOW_BUSY;
 import static org.bellwether.redis.command.CommandFlag.FAST;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
@@ -9,7 +10,6 @@ import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
@@ -113,7 +113,7 @@ final class TransactionCommands {
         /// Reads the next few keys.
         void start() {
             int first = watches.length - missing;
-            int end = Math.min(watches.length, first + Limits.RESP_READS_MAX);
+            int end = Math.min(watches.length, first + NodeLimits.RESP_READS_MAX);
             for (int i = first; i < end; i++) {
                 int index = i;
                 request.read(CommandPlan.inDatabase(database, new Read.Inspect(keys.get(i))),
@@ -131,7 +131,8 @@ final class TransactionCommands {
             } else if (failure == null) {
                 failure = outcome;
             }
-            if (--missing > 0 && (watches.length - missing) % Limits.RESP_READS_MAX != 0) return;
+            if (--missing > 0 && (watches.length - missing) % NodeLimits.RESP_READS_MAX != 0)
+                return;
             if (missing > 0 && failure == null) {
                 start();
                 return;

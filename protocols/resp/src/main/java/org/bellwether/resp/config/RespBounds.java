@@ -1,5 +1,6 @@
 package org.bellwether.resp.config;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import org.bellwether.api.Limits;
 import org.bellwether.memory.MemoryBudget;
@@ -34,13 +35,13 @@ public record RespBounds(int connectionsMax, int pipelineMax, int pipelineBytes,
     public static RespBounds of(Limits limits) {
         var budget = MemoryBudget.ofProcess();
         long heldBytesMax = Math.min(budget.clientBytes(),
-                Limits.RESP_HELD_BYTES_MAX);
-        return new RespBounds(Limits.RESP_CONNECTIONS_MAX, Limits.RESP_PIPELINE_MAX,
+                NodeLimits.RESP_HELD_BYTES_MAX);
+        return new RespBounds(NodeLimits.RESP_CONNECTIONS_MAX, NodeLimits.RESP_PIPELINE_MAX,
                 (int) Math.min(2L * limits.respRequestBytesMax(), heldBytesMax / 64),
-                limits.inboxBytesMax() / 4, Limits.RESP_READS_MAX,
-                (int) Math.min(Limits.RESP_UNSENT_BYTES_MAX, heldBytesMax / 32), heldBytesMax,
+                limits.inboxBytesMax() / 4, NodeLimits.RESP_READS_MAX,
+                (int) Math.min(NodeLimits.RESP_UNSENT_BYTES_MAX, heldBytesMax / 32), heldBytesMax,
                 budget.trackedKeyBytes(),
-                Duration.ofSeconds(60), Duration.ofSeconds(5), Limits.RESP_STRANGER_TIME_MAX,
+                Duration.ofSeconds(60), Duration.ofSeconds(5), NodeLimits.RESP_STRANGER_TIME_MAX,
                 TIMEOUT);
     }
 
@@ -48,6 +49,6 @@ public record RespBounds(int connectionsMax, int pipelineMax, int pipelineBytes,
     /// so a small heap does not lower this as it lowers [#unsentBytesMax].
     public long unsentMessageBytesMax() {
         return Math.max(2L * unsentBytesMax,
-                Math.min(2L * Limits.RESP_UNSENT_BYTES_MAX, heldBytesMax / 2));
+                Math.min(2L * NodeLimits.RESP_UNSENT_BYTES_MAX, heldBytesMax / 2));
     }
 }

@@ -1,9 +1,9 @@
 package org.bellwether.resp.config;
 
+import org.bellwether.store.NodeLimits;
 import java.util.EnumSet;
 import java.util.Set;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.Limits;
 import org.bellwether.frontend.security.PortPassword;
 import org.jspecify.annotations.Nullable;
 
@@ -87,9 +87,11 @@ public record RespConfig(Consistency reads, @Nullable PortPassword password, boo
 
         /// @throws IllegalArgumentException if clients could not ask for the name
         public Roles {
-            if (masterName.length() > Limits.RESP_NAME_BYTES_MAX || !masterName.matches("[!-~]+")) {
+            if (masterName.length() > NodeLimits.RESP_NAME_BYTES_MAX
+                    || !masterName.matches("[!-~]+")) {
                 throw new IllegalArgumentException("the name of a master has 1 to "
-                        + Limits.RESP_NAME_BYTES_MAX + " characters of ASCII without spaces, got '"
+                        + NodeLimits.RESP_NAME_BYTES_MAX
+                        + " characters of ASCII without spaces, got '"
                         + masterName + "'");
             }
         }

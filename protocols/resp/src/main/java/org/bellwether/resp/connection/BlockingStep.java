@@ -1,10 +1,10 @@
 package org.bellwether.resp.connection;
 
-import org.bellwether.api.Limits;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.StoreRequest;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 
 /// A blocking command in a pipeline. In a sequence, the leader performs it unless it must wait.
 /// Otherwise it starts again, alone, in [ConnectionWait].
@@ -42,7 +42,7 @@ final class BlockingStep extends StoreStep {
 
     @Override
     public long sequenceBytes() {
-        return call.awaitedKeys().size() > Limits.WAIT_KEYS_MAX
+        return call.awaitedKeys().size() > NodeLimits.WAIT_KEYS_MAX
                 ? Integer.MAX_VALUE
                 : super.sequenceBytes();
     }

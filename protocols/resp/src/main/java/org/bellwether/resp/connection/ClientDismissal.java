@@ -3,7 +3,7 @@ package org.bellwether.resp.connection;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.bellwether.api.NodeView;
+import org.bellwether.store.NodeView;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.resp.session.RespNode;
 

@@ -6,9 +6,9 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
-import org.bellwether.api.ReadCaller;
+import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Result;
 import org.bellwether.api.Sequence;
 import org.bellwether.frontend.connections.ClientQuota;
@@ -152,8 +152,7 @@ final class ConnectionStore implements RequestOrder.Host {
     public boolean allowsSequences() {
         var session = parts.session();
         return !session.tracking().sparesOwnWrites() && session.reads().touchKeys()
-                && !server.keyspaceEvents().reportsMisses() && !isLeaderless() && !isPaused()
-;
+                && !server.keyspaceEvents().reportsMisses() && !isLeaderless() && !isPaused();
     }
 
     @Override

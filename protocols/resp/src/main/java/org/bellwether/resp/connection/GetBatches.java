@@ -1,5 +1,6 @@
 package org.bellwether.resp.connection;
 
+import org.bellwether.store.StoreRequests;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,10 +10,9 @@ import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.ReadCaller;
+import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Result;
 import org.bellwether.frontend.connections.RequestStatistics.Ending;
 import org.bellwether.frontend.connections.RequestStatistics.Operation;
@@ -155,7 +155,7 @@ final class GetBatches {
         private boolean hasGivenUp;
 
         @Nullable
-        Outcome atOnce(KeyValueStore store, Read read) {
+        Outcome atOnce(StoreRequests store, Read read) {
             outcome = null;
             store.read(read, Consistency.LOCAL, RespRequest.TIMEOUT, this);
             hasGivenUp |= outcome == null;

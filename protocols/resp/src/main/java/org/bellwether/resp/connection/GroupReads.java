@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
-import org.bellwether.api.Wait;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.Wait;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.stream.StreamWaits;
 import org.bellwether.redis.toolkit.Arguments;
@@ -35,7 +35,7 @@ final class GroupReads {
         var store = server.store();
         var claims = StreamWaits.emptyClaims(request.arguments(), call.awaitedKeys()).stream()
                 .map(claim -> RedisCommands.call(claim, false)).toList();
-        if ( claims.equals(lastClaims) && request.startedNanos() - claimedNanos < SEEN_NANOS)
+        if (claims.equals(lastClaims) && request.startedNanos() - claimedNanos < SEEN_NANOS)
             return;
         lastClaims = claims;
         claimedNanos = request.startedNanos();
@@ -57,7 +57,7 @@ final class GroupReads {
     private final class ClaimingRead implements Wait {
         private static final long ROUND_MILLIS = 1_000;
 
-        private final KeyValueStore store = server.store();
+        private final RedisStore store = server.store();
         private final long beganNanos = server.nowNanos();
         private final Arguments arguments;
         private final WaitingCall call;

@@ -1,10 +1,10 @@
 package org.bellwether.resp.connection;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.Set;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.Limits;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Revision;
 import org.bellwether.resp.session.Action;
@@ -24,7 +24,7 @@ final class LocalEffects {
     private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final ConnectionParts parts;
-    private final KeyValueStore store;
+    private final RedisStore store;
     private long recentUntilNanos = Long.MIN_VALUE;
     private boolean isCatchingUp;
 
@@ -65,7 +65,7 @@ final class LocalEffects {
     /// Asks the leader for its commit index, which an idle one tells only with its next heartbeat.
     /// If this node lags too far, the client must drop its whole cache instead.
     void await(Runnable done) {
-        store.awaitCaughtUp(Consistency.LINEARIZABLE, Limits.RESP_COPIES_PATIENCE, outcome -> {
+        store.awaitCaughtUp(Consistency.LINEARIZABLE, NodeLimits.RESP_COPIES_PATIENCE, outcome -> {
             if (!(outcome instanceof Outcome.Applied)) parts.session().tracking().invalidateAll();
             done.run();
         });

@@ -29,7 +29,7 @@ final class OversizedRequests {
 
     private OversizedRequests() {}
 
-    /// @param writeLimits see [org.bellwether.api.KeyValueStore#writeLimits]
+    /// @param writeLimits see [org.bellwether.store.RedisStore#writeLimits]
     static LargeRequests largeRequests(CommandTable<ServedCommand> table, Limits writeLimits) {
         return new LargeRequests(writeLimits.argumentsMax() + 1,
                 writeLimits.requestBytesMax() + NAME_BYTES, names -> mayBeLarge(table.find(names)));
@@ -49,7 +49,7 @@ final class OversizedRequests {
     /// Returns the limit that the request exceeds.
     static Refusal.OverLimit excess(ServedCommand command, ParseResult.TooLarge request,
             RespPortState server) {
-        if ( mayBeLarge(command)) {
+        if (mayBeLarge(command)) {
             var excess = excessOfLarge(command, request, server.store().writeLimits());
             // The limits may have risen while the request arrived.
             if (excess.actual() > excess.limit()) return excess;

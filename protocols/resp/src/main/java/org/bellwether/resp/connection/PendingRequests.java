@@ -1,11 +1,11 @@
 package org.bellwether.resp.connection;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.ToLongFunction;
-import org.bellwether.api.Limits;
 import org.bellwether.resp.session.ParsedRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ final class PendingRequests {
 
     /// A started request takes this much more, for its plan and its place in the order.
     private static final int PLAN_BYTES = 128;
-    private static final int STARTED_MAX = 4 * Limits.RESP_PIPELINE_MAX;
+    private static final int STARTED_MAX = 4 * NodeLimits.RESP_PIPELINE_MAX;
     private static final int TRY_WINDOW_MIN = 8;
 
     private final ConnectionParts parts;

@@ -1,5 +1,6 @@
 package org.bellwether.resp.connection;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.connections.LargeRequest;
 import org.bellwether.redis.toolkit.Arguments;
@@ -96,7 +97,7 @@ final class ReceivedRequest extends ParsedRequest {
     /// Whether the request runs alone, and only reads: a scan, or a `WATCH` whose keys fit into one
     /// turn of the loop.
     boolean readsAlone() {
-        return scans() || (name().equals("watch") && keyCount() <= Limits.RESP_READS_MAX);
+        return scans() || (name().equals("watch") && keyCount() <= NodeLimits.RESP_READS_MAX);
     }
 
     /// Returns the memory of the arguments. A started `EXEC` counts those of its transaction.

@@ -1,6 +1,6 @@
 package org.bellwether.resp.connection;
 
-import org.bellwether.api.Limits;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -111,8 +111,8 @@ final class RequestMemory {
     /// Returns why a read should stop after values of this size, or null if it may continue.
     @Nullable
     Outcome checkResult(long bytes) {
-        if (bytes > Limits.RESP_REPLY_BYTES_MAX) {
-            int bytesMax = Math.max(Limits.RESP_REPLY_BYTES_MAX,
+        if (bytes > NodeLimits.RESP_REPLY_BYTES_MAX) {
+            int bytesMax = Math.max(NodeLimits.RESP_REPLY_BYTES_MAX,
                     server.store().writeLimits().batchBytesMax());
             if (bytes > bytesMax)
                 return new Outcome.Refused(

@@ -62,7 +62,7 @@ final class RequestTracking {
     /// Returns the command to send for a client with `NOLOOP`.
     Command withProbe(Command command) {
         // A large value travels in an upload, which cannot have a probe.
-        if ( session.limits().hasLongValue(command))
+        if (session.limits().hasLongValue(command))
             return command;
         if (!holdsInvalidations) tracking.onWriteStarting();
         holdsInvalidations = true;

@@ -1,5 +1,6 @@
 package org.bellwether.resp.connection;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.frontend.connections.FatalErrors;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -7,7 +8,6 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.bellwether.api.Limits;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientSocket;
@@ -538,7 +538,7 @@ final class RespConnection implements SessionConnection {
         parts.output()
                 .setLimit(isAuthenticated
                         ? server.bounds().unsentBytesMax()
-                        : Limits.RESP_STRANGER_UNSENT_BYTES_MAX);
+                        : NodeLimits.RESP_STRANGER_UNSENT_BYTES_MAX);
     }
 
     @Override

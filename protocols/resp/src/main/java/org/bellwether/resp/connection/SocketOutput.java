@@ -1,9 +1,9 @@
 package org.bellwether.resp.connection;
 
+import org.bellwether.store.NodeLimits;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.WriteBufferWaterMark;
-import org.bellwether.api.Limits;
 import org.bellwether.resp.protocol.MessageOrder;
 import org.bellwether.resp.protocol.RespWriter;
 
@@ -13,7 +13,7 @@ final class SocketOutput {
     private final ChannelHandlerContext context;
     private final RespWriter out;
     private final MessageOrder order;
-    private int unsentBytesMax = Limits.RESP_STRANGER_UNSENT_BYTES_MAX;
+    private int unsentBytesMax = NodeLimits.RESP_STRANGER_UNSENT_BYTES_MAX;
 
     SocketOutput(ChannelHandlerContext context) {
         this.context = context;

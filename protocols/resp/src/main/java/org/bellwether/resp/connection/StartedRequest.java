@@ -9,7 +9,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;

@@ -1,8 +1,8 @@
 package org.bellwether.resp.connection;
 
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
-import org.bellwether.api.ReadCaller;
+import org.bellwether.store.PatientCaller;
+import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Sequence;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.request.OrderedRequest;

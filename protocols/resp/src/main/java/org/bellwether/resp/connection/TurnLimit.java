@@ -1,15 +1,15 @@
 package org.bellwether.resp.connection;
 
+import org.bellwether.store.NodeLimits;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.bellwether.api.Limits;
 
 /// Limits for how long one turn of the event loop starts requests. The others wait for the next turn, so that the node's
 /// own work and the other ports are not delayed.
 final class TurnLimit {
-    private static final long TURN_NANOS = Limits.TURN_REQUEST_TIME.toNanos();
+    private static final long TURN_NANOS = NodeLimits.TURN_REQUEST_TIME.toNanos();
     /// A look at the clock costs as much as a part of a small request.
     private static final int REQUESTS_PER_LOOK = 32;
 

@@ -1,5 +1,6 @@
 package org.bellwether.resp.listing;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Listing;
+import org.bellwether.store.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
@@ -116,9 +117,9 @@ public final class KeyListing implements Consumer<Outcome> {
             if (condition.test(key.array())) add(key);
         }
         if (bytes > bytesBefore) encodedPages.add(new Result.Output(Bytes.wrap(page.takeBytes())));
-        if (bytes > Limits.RESP_REPLY_BYTES_MAX) {
+        if (bytes > NodeLimits.RESP_REPLY_BYTES_MAX) {
             finish(new Outcome.Refused(new Refusal.OverLimit("reply", bytes,
-                    Limits.RESP_REPLY_BYTES_MAX, "bytes of memory")));
+                    NodeLimits.RESP_REPLY_BYTES_MAX, "bytes of memory")));
         } else if (!reserve()) {
             finish(request.outOfMemory());
         } else if (keys.size() < Limits.SCAN_KEYS_MAX || count == countMax

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Revision;
@@ -15,7 +15,7 @@ import org.bellwether.resp.nodes.NodeNotices.Topic;
 public final class AppliedRevisions {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final KeyValueStore store;
+    private final RedisStore store;
     private final NodeNotices notices;
     private final Runnable onReport;
     private final Map<NodeId, Revision> reported = new HashMap<>();
@@ -24,7 +24,7 @@ public final class AppliedRevisions {
     private Revision requested = Revision.NONE;
 
     /// @param onReport run when a node has applied a requested revision
-    public AppliedRevisions(KeyValueStore store, NodeNotices notices, Runnable onReport) {
+    public AppliedRevisions(RedisStore store, NodeNotices notices, Runnable onReport) {
         this.store = store;
         this.notices = notices;
         this.onReport = onReport;

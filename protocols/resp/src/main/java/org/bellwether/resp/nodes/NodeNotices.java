@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.NodeLinks;
+import org.bellwether.store.NodeLinks;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.frontend.connections.RateLimitedLogger;

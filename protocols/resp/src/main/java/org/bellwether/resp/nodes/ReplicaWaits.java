@@ -1,11 +1,11 @@
 package org.bellwether.resp.nodes;
 
+import org.bellwether.store.StoreStatus;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.ClusterView;
-import org.bellwether.api.KeyValueStore;
 
 /// The requests that wait for other nodes. They are checked together, at reports and every 10 ms,
 /// because a view of the cluster is expensive.
@@ -13,7 +13,7 @@ public final class ReplicaWaits {
     private static final long CHECK_MILLIS = 10;
 
     private final EventLoop loop;
-    private final KeyValueStore store;
+    private final StoreStatus store;
     private final List<Wait> waiting = new ArrayList<>();
     private boolean hasTimer;
     private boolean isCheckDue;
@@ -25,7 +25,7 @@ public final class ReplicaWaits {
         boolean tryAnswer(ClusterView cluster);
     }
 
-    public ReplicaWaits(EventLoop loop, KeyValueStore store) {
+    public ReplicaWaits(EventLoop loop, StoreStatus store) {
         this.loop = loop;
         this.store = store;
     }

@@ -1,5 +1,6 @@
 package org.bellwether.resp.protocol;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.api.Limits;
 
 /// The size limits of a request. A size that a client announces is checked before the data arrives.
@@ -21,15 +22,17 @@ public record RequestLimits(int argumentsMax, int argumentBytesMax, int requestB
 
     public static RequestLimits of(Limits limits) {
         return new RequestLimits(Limits.RESP_ARGUMENTS_MAX, limits.respArgumentBytesMax(),
-                limits.respRequestBytesMax(), Limits.RESP_INLINE_BYTES_MAX, limits.valueBytesMax(),
+                limits.respRequestBytesMax(), NodeLimits.RESP_INLINE_BYTES_MAX,
+                limits.valueBytesMax(),
                 false);
     }
 
     /// Before authentication: large enough for `AUTH`, too small to fill the memory (CVE-2021-32675).
     public static RequestLimits beforeAuth() {
-        return new RequestLimits(Limits.RESP_STRANGER_ARGUMENTS_MAX,
-                Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX,
-                Limits.RESP_STRANGER_ARGUMENTS_MAX * Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX,
-                Limits.RESP_INLINE_BYTES_MAX, true);
+        return new RequestLimits(NodeLimits.RESP_STRANGER_ARGUMENTS_MAX,
+                NodeLimits.RESP_STRANGER_ARGUMENT_BYTES_MAX,
+                NodeLimits.RESP_STRANGER_ARGUMENTS_MAX
+                        * NodeLimits.RESP_STRANGER_ARGUMENT_BYTES_MAX,
+                NodeLimits.RESP_INLINE_BYTES_MAX, true);
     }
 }

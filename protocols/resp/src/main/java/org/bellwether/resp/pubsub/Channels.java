@@ -1,5 +1,6 @@
 package org.bellwether.resp.pubsub;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -11,8 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
-import org.bellwether.api.Messages;
+import org.bellwether.store.Messages;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
@@ -108,9 +108,9 @@ public final class Channels implements Messages.Listener {
         for (var each : more.entrySet()) {
             if (!patterns.containsKey(each.getKey())) total += each.getValue().steps();
         }
-        if (total > Limits.RESP_PATTERNS_MAX) {
+        if (total > NodeLimits.RESP_PATTERNS_MAX) {
             throw new CommandError("ERR the clients of this port listen to at most "
-                    + Limits.RESP_PATTERNS_MAX + " different patterns");
+                    + NodeLimits.RESP_PATTERNS_MAX + " different patterns");
         }
     }
 

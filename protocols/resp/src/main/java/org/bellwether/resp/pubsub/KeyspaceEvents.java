@@ -8,7 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyChange;
 import org.bellwether.api.KeyEvent;
-import org.bellwether.api.Messages;
+import org.bellwether.store.Messages;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Setting;
 

@@ -1,5 +1,6 @@
 package org.bellwether.resp.pubsub;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.NavigableMap;
@@ -7,14 +8,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyEvent;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 
 /// For `CLIENT TRACKING … NOLOOP`: tells the changes that a client has made itself from all others, by
 /// their revisions. A node may learn of a change before or after the outcome of its write, so changes
 /// wait while a write is under way.
 final class OwnWrites {
-    private static final int KEPT_MAX = Limits.RESP_PIPELINE_MAX;
+    private static final int KEPT_MAX = NodeLimits.RESP_PIPELINE_MAX;
 
     private final Consumer<Bytes> invalidate;
     private final Deque<KeyEvent> undecided = new ArrayDeque<>(0);

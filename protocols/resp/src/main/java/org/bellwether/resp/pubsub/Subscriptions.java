@@ -1,12 +1,12 @@
 package org.bellwether.resp.pubsub;
 
+import org.bellwether.store.NodeLimits;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
@@ -75,7 +75,7 @@ public final class Subscriptions implements Channels.Subscriber {
 
     /// Memory of the subscriptions, here and in [Channels], in bytes.
     public long heldBytes() {
-        return bytes + (long) Limits.RESP_SUBSCRIPTION_BYTES * count()
+        return bytes + (long) NodeLimits.RESP_SUBSCRIPTION_BYTES * count()
                 + SLOT_BYTES * largestCount;
     }
 
@@ -207,7 +207,7 @@ public final class Subscriptions implements Channels.Subscriber {
 
     private void requireRoom(int more, long moreBytes) {
         if (more == 0 || heldBytes() + moreBytes
-                + (Limits.RESP_SUBSCRIPTION_BYTES + SLOT_BYTES) * more <= heldBytesMax)
+                + (NodeLimits.RESP_SUBSCRIPTION_BYTES + SLOT_BYTES) * more <= heldBytesMax)
             return;
         throw new CommandError("ERR the channels and patterns of a connection take at most "
                 + heldBytesMax + " bytes of memory; --memory-limit raises that");

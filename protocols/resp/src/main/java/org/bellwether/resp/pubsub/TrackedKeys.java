@@ -10,7 +10,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyChange;
 import org.bellwether.api.KeyEvent;
-import org.bellwether.api.NodeView;
+import org.bellwether.store.NodeView;
 import org.bellwether.api.Revision;
 
 /// The keys that clients of this node cache (`CLIENT TRACKING`). A change that this node applies invalidates the cached

@@ -1,5 +1,6 @@
 package org.bellwether.resp.pubsub;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyEvent;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.toolkit.ReplyWriter;
@@ -51,8 +51,8 @@ public final class Tracking {
         void add(Bytes key) {
             isSentAhead = false;
             if (all || !keys.add(key)) return;
-            bytes += key.length() + Limits.RESP_STALE_KEY_BYTES;
-            if (bytes > Limits.RESP_STALE_BYTES_MAX) addAll();
+            bytes += key.length() + NodeLimits.RESP_STALE_KEY_BYTES;
+            if (bytes > NodeLimits.RESP_STALE_BYTES_MAX) addAll();
         }
 
         void addAll() {

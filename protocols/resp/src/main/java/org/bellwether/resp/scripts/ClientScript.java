@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -32,7 +32,7 @@ public final class ClientScript implements PoppingScript {
             + " the script may have run";
 
     private final Session session;
-    private final KeyValueStore store;
+    private final RedisStore store;
     private final NodeScripts scripts;
     private final List<WatchedKey> watches;
     private final List<ScriptInput.Call> calls = new ArrayList<>(1);

@@ -1,5 +1,6 @@
 package org.bellwether.resp.scripts;
 
+import org.bellwether.store.StoreCatalog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.redis.toolkit.CommandError;
@@ -26,7 +26,7 @@ final class EditedScripts {
     private long flushes;
     private Libraries libraries;
 
-    EditedScripts(LoadedScripts loaded, KeyValueStore store) {
+    EditedScripts(LoadedScripts loaded, StoreCatalog store) {
         this.loaded = loaded;
         this.bytesMax = store.writeLimits().scriptsBytesMax();
         this.scriptBytes = loaded.scriptBytes();
@@ -52,7 +52,7 @@ final class EditedScripts {
     /// Adds a script that no client has asked to load, if most of the space stays free for those that
     /// clients do load.
     void addIfSpare(Script script) {
-        if ( !isFlushed()) add(script, bytesMax / SPARE_SHARE);
+        if (!isFlushed()) add(script, bytesMax / SPARE_SHARE);
     }
 
     private void add(Script script, int weightMax) {

@@ -3,7 +3,7 @@ package org.bellwether.resp.scripts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -34,8 +34,7 @@ record EvalCommand(NodeScripts scripts, Source source,
     public boolean onlyReads(Session session, Arguments arguments) {
         var store = session.server().store();
         // Only a write can carry so much.
-        if (arguments.totalBytes() > store.limits().valueBytesMax()
-)
+        if (arguments.totalBytes() > store.limits().valueBytesMax())
             return false;
         if (isReadOnly) return true;
         var flags = flags(store, arguments);
@@ -48,7 +47,7 @@ record EvalCommand(NodeScripts scripts, Source source,
                 && scripts.find(session.server().store(), Script.sha1(arguments.raw(1))) == null;
     }
 
-    private @Nullable Set<ScriptFlag> flags(KeyValueStore store, Arguments arguments) {
+    private @Nullable Set<ScriptFlag> flags(RedisStore store, Arguments arguments) {
         return switch (source) {
             case TEXT -> {
                 try {
@@ -117,8 +116,7 @@ record EvalCommand(NodeScripts scripts, Source source,
     /// A read has the small limits of the event loop, and cannot list keys. The leader runs it
     /// again with the limits of a write, and it stays unable to write there.
     private boolean mustRepeatAsWrite(RespRequest request, Outcome read) {
-        if (ClientScript.wasStopped(read)
-)
+        if (ClientScript.wasStopped(read))
             return true;
         return read instanceof Outcome.Applied && !request.parsed().onlyReads();
     }

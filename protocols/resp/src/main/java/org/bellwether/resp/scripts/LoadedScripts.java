@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ final class LoadedScripts {
     }
 
     /// Takes over what has changed in the store.
-    void update(KeyValueStore store) {
+    void update(RedisStore store) {
         var edit = store.scriptsAfter(origin.versionInTables(), origin.length);
         if (edit != null) {
             boolean appends = edit.kind() == ScriptEdit.Kind.APPEND && origin.isInTables;

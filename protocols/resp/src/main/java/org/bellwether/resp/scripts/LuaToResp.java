@@ -1,6 +1,6 @@
 package org.bellwether.resp.scripts;
 
-import org.bellwether.api.Limits;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.lua.value.LuaNumbers;
 import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaString;
@@ -60,9 +60,9 @@ final class LuaToResp {
     }
 
     private void writeTable(LuaTable table) {
-        if (++depth > Limits.SCRIPT_REPLY_DEPTH_MAX) {
+        if (++depth > NodeLimits.SCRIPT_REPLY_DEPTH_MAX) {
             throw ScriptStoppedException.limit(
-                    Limits.SCRIPT_REPLY_DEPTH_MAX + " nested tables in its reply");
+                    NodeLimits.SCRIPT_REPLY_DEPTH_MAX + " nested tables in its reply");
         }
         state.chargeSteps(TABLE_STEPS);
         if (!writeLine(table) && !writeResp3(table)) writeArray(table);

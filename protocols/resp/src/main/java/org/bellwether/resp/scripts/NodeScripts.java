@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.frontend.connections.RateLimitedLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +41,7 @@ public final class NodeScripts {
     /// @param bytes of the texts
     public record Counts(int scripts, int functions, int libraries, long bytes) {}
 
-    public Counts counts(KeyValueStore store) {
+    public Counts counts(RedisStore store) {
         var all = loaded(store);
         var libraries = all.libraries();
         return new Counts(all.scripts().size() + local.size(), libraries.functionCount(),
@@ -53,7 +53,7 @@ public final class NodeScripts {
     }
 
     /// Returns the replicated scripts as this node has applied them.
-    LoadedScripts loaded(KeyValueStore store) {
+    LoadedScripts loaded(RedisStore store) {
         long flushes = loaded.flushes();
         loaded.update(store);
         if (loaded.flushes() != flushes) dropLocal();
@@ -61,13 +61,13 @@ public final class NodeScripts {
     }
 
     /// Returns the code of all libraries of functions.
-    public List<Bytes> functionCodes(KeyValueStore store) {
+    public List<Bytes> functionCodes(RedisStore store) {
         return loaded(store).libraries().all().stream().map(Library::code).toList();
     }
 
     /// Returns null if this node does not know the script.
     @Nullable
-    Script find(KeyValueStore store, Bytes sha) {
+    Script find(RedisStore store, Bytes sha) {
         var script = loaded(store).script(sha);
         return script == null ? local.get(sha) : script;
     }
@@ -75,7 +75,7 @@ public final class NodeScripts {
     /// Keeps a script on this node, unless the node knows it.
     ///
     /// @return whether the script is new
-    boolean keep(KeyValueStore store, Script script) {
+    boolean keep(RedisStore store, Script script) {
         boolean isNew = find(store, script.sha()) == null;
         if (isNew) local.put(script.sha(), script, script.text().length());
         return isNew;
@@ -85,10 +85,9 @@ public final class NodeScripts {
     /// send a script once with `EVAL`, and then call it by its SHA-1 for ever. Its text can be far
     /// longer than its arguments, so a script that is carried often is replicated, as by
     /// `SCRIPT LOAD`.
-    void onCarried(KeyValueStore store, Script script) {
+    void onCarried(RedisStore store, Script script) {
         carriedBytes += script.text().length();
-        if (carriedBytes < CARRIED_BYTES_MAX || isReplicating
-)
+        if (carriedBytes < CARRIED_BYTES_MAX || isReplicating)
             return;
         isReplicating = true;
         changes.make(store, edited -> {

@@ -1,12 +1,12 @@
 package org.bellwether.resp.scripts;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.resp.session.RespRequest;
@@ -36,7 +36,7 @@ final class RestoredLibraries {
         long turnStartNanos = System.nanoTime();
         try {
             while (codes.hasNext()
-                    && System.nanoTime() - turnStartNanos < Limits.TURN_REQUEST_TIME.toNanos())
+                    && System.nanoTime() - turnStartNanos < NodeLimits.TURN_REQUEST_TIME.toNanos())
                 compileNext();
         } catch (CommandError refused) {
             request.refuse(refused);

@@ -1,13 +1,13 @@
 package org.bellwether.resp.scripts;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.Limits;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.redis.toolkit.CommandError;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Replicates the changes of the cluster's scripts that clients of this node ask for. The node sends one change at a time, and
 /// the changes that wait meanwhile become the next one. If another node's change comes first, they are made again.
 final class ScriptChanges {
-    private static final int WAITING_MAX = Limits.RESP_CONNECTIONS_MAX;
+    private static final int WAITING_MAX = NodeLimits.RESP_CONNECTIONS_MAX;
     /// On a busy cluster, a single attempt can outlast the timeout.
     private static final int LATE_ATTEMPTS_MAX = 100;
 
@@ -39,7 +39,7 @@ final class ScriptChanges {
         this.scripts = scripts;
     }
 
-    void make(KeyValueStore store, Consumer<EditedScripts> edit, Listener done) {
+    void make(RedisStore store, Consumer<EditedScripts> edit, Listener done) {
         if (waiting.size() >= WAITING_MAX) {
             done.onDone(new Outcome.Overloaded(Outcome.Busy.FULL,
                     "too many changes of scripts are waiting"), null);
@@ -59,7 +59,7 @@ final class ScriptChanges {
         });
     }
 
-    private void startNext(KeyValueStore store) {
+    private void startNext(RedisStore store) {
         isRunning = !waiting.isEmpty();
         if (!isRunning) return;
         var round = new Round(store, waiting);
@@ -75,13 +75,13 @@ final class ScriptChanges {
 
     /// Changes that are made together.
     private final class Round {
-        private final KeyValueStore store;
+        private final RedisStore store;
         private final List<Change> changes;
         private final @Nullable String[] refusals;
         private final long deadlineNanos = System.nanoTime() + RespRequest.TIMEOUT.toNanos();
         private int lateAttempts;
 
-        Round(KeyValueStore store, List<Change> changes) {
+        Round(RedisStore store, List<Change> changes) {
             this.store = store;
             this.changes = changes;
             this.refusals = new String[changes.size()];

@@ -10,7 +10,7 @@ import static org.bellwether.redis.command.CommandFlag.STALE;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Command;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.redis.command.AclCategory;
@@ -179,7 +179,7 @@ public final class ScriptCommands {
         out.bulkString(script.sha());
     }
 
-    private void replicate(KeyValueStore store, Script script, Consumer<Outcome> done) {
+    private void replicate(RedisStore store, Script script, Consumer<Outcome> done) {
         scripts.changes().make(store, edited -> edited.add(script), (outcome, _) -> {
             if (scripts.loaded(store).script(script.sha()) != null) scripts.dropLocal(script.sha());
             done.accept(outcome);

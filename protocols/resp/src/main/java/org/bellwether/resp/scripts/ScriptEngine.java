@@ -1,9 +1,9 @@
 package org.bellwether.resp.scripts;
 
+import org.bellwether.store.NodeLimits;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.lua.LuaChunk;
 import org.bellwether.lua.LuaEngine;
 import org.bellwether.lua.LuaGlobals;
@@ -147,7 +147,7 @@ final class ScriptEngine {
 
     private static LuaLimits limits(@Nullable ScriptRun run) {
         return run == null
-                ? new LuaLimits(Limits.PROGRAM_STEPS_MAX, Limits.SCRIPT_MEMORY_BYTES_MAX)
+                ? new LuaLimits(NodeLimits.PROGRAM_STEPS_MAX, NodeLimits.SCRIPT_MEMORY_BYTES_MAX)
                 : new LuaLimits(run.stepsLeft(), run.memory().scriptBytesMax());
     }
 
@@ -156,7 +156,7 @@ final class ScriptEngine {
         return switch (exceeded.resource()) {
             case STEPS ->
                 ScriptStoppedException
-                        .steps(run == null ? Limits.PROGRAM_STEPS_MAX : run.stepsMax());
+                        .steps(run == null ? NodeLimits.PROGRAM_STEPS_MAX : run.stepsMax());
             case MEMORY ->
                 ScriptStoppedException.limit(limits(run).memoryBytesMax() + " bytes of memory");
         };

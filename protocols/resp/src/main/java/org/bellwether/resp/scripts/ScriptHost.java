@@ -1,7 +1,7 @@
 package org.bellwether.resp.scripts;
 
 import java.util.List;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.resp.session.Cursors;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param node null if the store serves no Redis clients
 /// @param cursors of the scans in all scripts
-public record ScriptHost(KeyValueStore store, ClusterSecurity security,
+public record ScriptHost(RedisStore store, ClusterSecurity security,
         CommandTable<ServedCommand> commands,
         @Nullable RespNode node, Cursors cursors) {
     List<RespPortState> ports() {

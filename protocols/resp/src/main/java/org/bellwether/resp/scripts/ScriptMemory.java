@@ -1,7 +1,7 @@
 package org.bellwether.resp.scripts;
 
-import org.bellwether.api.Draft;
-import org.bellwether.api.Limits;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.Draft;
 import org.bellwether.memory.MemoryBudget;
 
 /// Tells the store how much memory one script holds beside its changes: its decoded request, its
@@ -25,7 +25,7 @@ final class ScriptMemory {
 
     /// Returns what a script may hold: the longest reply and its copies, unless the heap is small.
     int scriptBytesMax() {
-        return (int) Math.max(Limits.SCRIPT_MEMORY_BYTES_MAX,
+        return (int) Math.max(NodeLimits.SCRIPT_MEMORY_BYTES_MAX,
                 Math.min((long) REPLY_COPIES * draft.bytesMax(), SCRIPT_BYTES_MAX));
     }
 

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Draft;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.Draft;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
@@ -34,8 +34,9 @@ public final class ScriptRunner implements ProgramRunner {
         var input = ScriptInput.decode(code);
         long startNanos = host.nowNanos();
         var before = draft.revision();
-        UnaryOperator<ScriptOutput> withTime = output -> new ScriptOutput.Timed(Duration.ofNanos(host.nowNanos() - startNanos), before,
-                        draft.revision(), output);
+        UnaryOperator<ScriptOutput> withTime = output -> new ScriptOutput.Timed(
+                Duration.ofNanos(host.nowNanos() - startNanos), before,
+                draft.revision(), output);
         var run = new ScriptRun(host, input, code.length(), draft);
         try {
             var result = runAll(input, run);

@@ -11,7 +11,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.redis.toolkit.Arguments;
-import org.bellwether.redis.toolkit.CommandError;
 
 /// Encodes loaded scripts and libraries; see `docs/formats.md`. The tables hold a head and then
 /// records, so that a load only appends. The membership holds a head and two lists.
@@ -46,15 +45,6 @@ final class ScriptsCodec {
                     + (description == null ? 0 : 4 + description.length());
         }
         return bytes;
-    }
-
-    static Bytes encodeLists(Content content) {
-        return encoded(out -> {
-            out.u8(LISTS).i64(content.flushes).i32(content.scripts.size());
-            content.scripts.forEach(script -> write(script, out));
-            out.i32(content.libraries.size());
-            content.libraries.forEach(library -> write(library, out));
-        });
     }
 
     /// @param hasHead false if the records follow others

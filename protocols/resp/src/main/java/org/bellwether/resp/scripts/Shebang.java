@@ -1,10 +1,10 @@
 package org.bellwether.resp.scripts;
 
+import org.bellwether.store.NodeLimits;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.Arrays;
 import java.util.List;
-import org.bellwether.api.Limits;
 import org.bellwether.resp.protocol.InlineCommand;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ final class Shebang {
     /// Returns the words of the line; null if it has no end, is too long, or has a quote that is not closed.
     static @Nullable List<String> words(byte[] text) {
         int end = end(text);
-        var words = end < 0 || end > Limits.RESP_INLINE_BYTES_MAX
+        var words = end < 0 || end > NodeLimits.RESP_INLINE_BYTES_MAX
                 ? null
                 : InlineCommand.split(text, end);
         return words == null

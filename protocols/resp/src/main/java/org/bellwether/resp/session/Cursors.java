@@ -1,9 +1,9 @@
 package org.bellwether.resp.session;
 
+import org.bellwether.store.NodeLimits;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.jspecify.annotations.Nullable;
 
 /// The cursors of `SCAN`. A cursor is a number that stands for the last key of a page. It is computed from the key, so that
@@ -19,7 +19,7 @@ public final class Cursors {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Long, Bytes> eldest) {
-            return size() > Limits.RESP_CURSORS_MAX;
+            return size() > NodeLimits.RESP_CURSORS_MAX;
         }
     };
     private @Nullable Bytes latest;

@@ -1,6 +1,6 @@
 package org.bellwether.resp.session;
 
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.StoreStatus;
 import java.util.function.BooleanSupplier;
 import java.util.concurrent.Executor;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import org.bellwether.archive.exporting.DumpFile;
 /// running save, whose file it would replace anyway. Used on the event loop, where the futures
 /// complete.
 final class DumpRuns {
-    private final KeyValueStore store;
+    private final StoreStatus store;
     private final Executor loop;
     private final Saver saver;
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
@@ -26,7 +26,7 @@ final class DumpRuns {
                 BooleanSupplier isCancelled);
     }
 
-    DumpRuns(KeyValueStore store, Executor loop, Saver saver) {
+    DumpRuns(StoreStatus store, Executor loop, Saver saver) {
         this.store = store;
         this.loop = loop;
         this.saver = saver;

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.archive.backups.BackupNote;
@@ -28,7 +28,7 @@ public final class DumpSaves {
     private static final Duration STALENESS_MAX = Duration.ofSeconds(2);
 
     private final DumpFile file;
-    private final KeyValueStore store;
+    private final RedisStore store;
     private final List<Waiter> waiters = new ArrayList<>();
     /// The number of the latest save when a client last got an error for another one.
     private long rejectedAfter = -1;
@@ -37,7 +37,7 @@ public final class DumpSaves {
     /// @param stage that no member may be in any longer
     private record Waiter(Stage stage, Consumer<@Nullable String> done) {}
 
-    DumpSaves(DumpFile file, KeyValueStore store) {
+    DumpSaves(DumpFile file, RedisStore store) {
         this.file = file;
         this.store = store;
     }

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
@@ -25,7 +25,7 @@ public final class DumpWriter {
     private static final Logger log = LoggerFactory.getLogger(DumpWriter.class);
 
     private final RespNode node;
-    private final KeyValueStore store;
+    private final RedisStore store;
     private final Supplier<List<Bytes>> functions;
     private final DumpRuns runs;
     /// Null without a file or without rules.

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.StoreCall;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.HandledCommand;

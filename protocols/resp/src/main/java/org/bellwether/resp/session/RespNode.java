@@ -12,9 +12,9 @@ import java.util.random.RandomGenerator;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyStatistics;
-import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.Messages;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.store.RedisStore;
+import org.bellwether.store.Messages;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
@@ -39,7 +39,7 @@ public final class RespNode {
     /// A client's ID ends with its node's number, so that no two nodes give out the same.
     private static final int NODE_NUMBERS = 1_000;
 
-    private final KeyValueStore store;
+    private final RedisStore store;
     private final Messages messages;
     private final ChangeFeed feed;
     private final EventLoop loop;
@@ -71,7 +71,7 @@ public final class RespNode {
     private int number;
 
     /// @param loop also supplies the clock and the timers of all connections
-    public RespNode(KeyValueStore store, Messages messages, ChangeFeed feed, EventLoop loop,
+    public RespNode(RedisStore store, Messages messages, ChangeFeed feed, EventLoop loop,
             RandomGenerator random) {
         this.store = store;
         this.messages = messages;
@@ -276,7 +276,7 @@ public final class RespNode {
         return ports;
     }
 
-    public KeyValueStore store() {
+    public RedisStore store() {
         return store;
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.resp.session;
 
+import org.bellwether.store.NodeLimits;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -8,8 +9,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.bellwether.api.ChangeFeed;
-import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.Limits;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.connections.ClientPort;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// for [#setPort].
 public final class RespPortState {
 
-    private final KeyValueStore store;
+    private final RedisStore store;
     private final ChangeFeed feed;
     private final EventLoop loop;
     private final Setup setup;
@@ -111,7 +111,7 @@ public final class RespPortState {
         return setup.redirection();
     }
 
-    public KeyValueStore store() {
+    public RedisStore store() {
         return store;
     }
 
@@ -232,7 +232,7 @@ public final class RespPortState {
 
     /// Half of the names are reserved for authenticated clients.
     public void addMasterName(String name, Session client) {
-        int namesMax = Limits.RESP_MASTER_NAMES_MAX / (client.auth().isAuthenticated() ? 1 : 2);
+        int namesMax = NodeLimits.RESP_MASTER_NAMES_MAX / (client.auth().isAuthenticated() ? 1 : 2);
         if (masterNames.size() < namesMax) masterNames.add(name);
     }
 }

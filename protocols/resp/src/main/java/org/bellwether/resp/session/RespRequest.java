@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;

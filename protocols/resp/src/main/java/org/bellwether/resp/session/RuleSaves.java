@@ -1,11 +1,11 @@
 package org.bellwether.resp.session;
 
+import org.bellwether.store.StoreStatus;
 import io.netty.util.concurrent.Ticker;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.archive.exporting.DumpFile;
 import org.bellwether.archive.exporting.SaveMark;
 import org.bellwether.resp.config.RedisConf;
@@ -22,7 +22,7 @@ final class RuleSaves {
     private static final Duration FINAL_STALENESS_MAX = Duration.ofSeconds(30);
 
     private final DumpFile file;
-    private final KeyValueStore store;
+    private final StoreStatus store;
     private final DumpRuns runs;
     private final SavePace pace;
     private final Ticker clock;
@@ -34,7 +34,7 @@ final class RuleSaves {
     private String loggedFailure = "";
 
     /// @param conf has a file and rules
-    RuleSaves(RedisConf conf, KeyValueStore store, DumpRuns runs, Ticker clock) {
+    RuleSaves(RedisConf conf, StoreStatus store, DumpRuns runs, Ticker clock) {
         this.file = Objects.requireNonNull(conf.dump());
         this.store = store;
         this.runs = runs;

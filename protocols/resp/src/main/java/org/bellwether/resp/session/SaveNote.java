@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Settings;
@@ -37,11 +37,11 @@ record SaveNote(String cluster, long number, long askedSeconds, long heldSeconds
     }
 
     /// Returns the note as this node has applied it.
-    static SaveNote of(KeyValueStore store) {
+    static SaveNote of(RedisStore store) {
         return parse(store, store.settings().note(NAME));
     }
 
-    private static SaveNote parse(KeyValueStore store, String text) {
+    private static SaveNote parse(RedisStore store, String text) {
         var cluster = store.cluster().id().toString();
         var unfinished = new TreeMap<NodeId, Stage>();
         if (!text.startsWith(cluster + " "))
@@ -56,7 +56,7 @@ record SaveNote(String cluster, long number, long askedSeconds, long heldSeconds
     }
 
     /// See [SharedNote#change].
-    static void change(KeyValueStore store, UnaryOperator<SaveNote> edit,
+    static void change(RedisStore store, UnaryOperator<SaveNote> edit,
             BiConsumer<Outcome, SaveNote> done) {
         new SharedNote(store, NAME, TIMEOUT).change(text -> edit.apply(parse(store, text)).text(),
                 (outcome, text) -> done.accept(outcome, parse(store, text)));

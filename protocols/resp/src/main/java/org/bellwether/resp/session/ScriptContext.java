@@ -1,7 +1,7 @@
 package org.bellwether.resp.session;
 
 import java.util.function.Supplier;
-import org.bellwether.api.Draft;
+import org.bellwether.store.Draft;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.frontend.security.Access;

@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.RedisStore;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.ClusterSecurity.Answer;
 import org.bellwether.frontend.security.Login;
@@ -24,7 +24,7 @@ public final class SessionAuth {
     private static final String WRONG_PASSWORD = "WRONGPASS invalid username-password pair or user is disabled.";
 
     private final PortLogins port;
-    private final KeyValueStore store;
+    private final RedisStore store;
     private final SessionConnection connection;
     private final Ticker clock;
     private Login login;
@@ -34,7 +34,7 @@ public final class SessionAuth {
     /// Whether the client has sent a request of `OpenSentinel`, and so may stay without a login.
     private boolean usesOpenSentinel;
 
-    SessionAuth(PortLogins port, KeyValueStore store, SessionConnection connection, Ticker clock) {
+    SessionAuth(PortLogins port, RedisStore store, SessionConnection connection, Ticker clock) {
         this.port = port;
         this.store = store;
         this.clock = clock;

@@ -1,13 +1,13 @@
 package org.bellwether.resp.session;
 
+import org.bellwether.store.StoreStatus;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Revision;
 import org.jspecify.annotations.Nullable;
 
 /// How a client reads, and the revisions that it has seen.
 public final class SessionReads {
-    private final KeyValueStore store;
+    private final StoreStatus store;
     private final Consistency ofPort;
     private boolean touches = true;
     /// Set by `READONLY`.
@@ -21,7 +21,7 @@ public final class SessionReads {
     /// The revision that this node had applied at the last check.
     private Revision applied = Revision.NONE;
 
-    public SessionReads(KeyValueStore store, Consistency ofPort) {
+    public SessionReads(StoreStatus store, Consistency ofPort) {
         this.store = store;
         this.ofPort = ofPort;
     }

@@ -1,5 +1,6 @@
 package org.bellwether.resp.connection;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.channel.DefaultEventLoop;
@@ -7,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.bellwether.api.Limits;
 import org.junit.jupiter.api.Test;
 
 class TurnLimitTest {
@@ -24,7 +24,7 @@ class TurnLimitTest {
             start(limit);
             answers.add(limit.isReached());
             limit.end();
-            limit.begin(loop.ticker().nanoTime() - Limits.TURN_REQUEST_TIME.toNanos());
+            limit.begin(loop.ticker().nanoTime() - NodeLimits.TURN_REQUEST_TIME.toNanos());
             start(limit);
             answers.add(limit.isReached());
             var _ = loop.schedule(() -> {

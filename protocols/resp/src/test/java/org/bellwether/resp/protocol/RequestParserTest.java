@@ -1,5 +1,6 @@
 package org.bellwether.resp.protocol;
 
+import org.bellwether.store.NodeLimits;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -179,7 +180,7 @@ class RequestParserTest {
 
     @Test
     void inlineCommandSizeIsLimited() {
-        var line = "x".repeat(Limits.RESP_INLINE_BYTES_MAX);
+        var line = "x".repeat(NodeLimits.RESP_INLINE_BYTES_MAX);
         assertEquals(List.of(line), Conversation.of(line + "\n"));
         assertError("too big inline request", line + "x\n");
         assertError("too big inline request", line + "x");
@@ -225,7 +226,7 @@ class RequestParserTest {
                 stranger().say("*1\r\n$100000000\r\n").heard());
         assertEquals(List.of("-ERR Protocol error: invalid bulk length"),
                 stranger().say("*1\r\n$-1\r\n").heard());
-        var largest = "x".repeat(Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX);
+        var largest = "x".repeat(NodeLimits.RESP_STRANGER_ARGUMENT_BYTES_MAX);
         assertEquals(List.of("x|x|x|x|x|x|x|x|x|x".replace("x", largest)),
                 stranger().say("*10\r\n" + ("$16384\r\n" + largest + "\r\n").repeat(10)).heard());
     }

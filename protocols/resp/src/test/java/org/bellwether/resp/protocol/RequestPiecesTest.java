@@ -1,5 +1,6 @@
 package org.bellwether.resp.protocol;
 
+import org.bellwether.store.NodeLimits;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -95,7 +96,7 @@ class RequestPiecesTest {
         var conversation = new Conversation();
         int held = 0;
         int copies = 0;
-        int length = Limits.RESP_INLINE_BYTES_MAX - 1;
+        int length = NodeLimits.RESP_INLINE_BYTES_MAX - 1;
         for (int i = 1; i <= length; i++) {
             int now = conversation.say("x").parser().heldBytes();
             if (now != held) copies++;
@@ -126,7 +127,7 @@ class RequestPiecesTest {
         assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
             for (int round = 0; round < 20; round++) {
                 var conversation = new Conversation();
-                for (int i = 0; i < Limits.RESP_INLINE_BYTES_MAX; i++)
+                for (int i = 0; i < NodeLimits.RESP_INLINE_BYTES_MAX; i++)
                     conversation.say("x");
                 assertEquals(1, conversation.say("\n").heard().size());
             }

@@ -1,5 +1,6 @@
 package org.bellwether.node.background;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
@@ -7,7 +8,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
@@ -53,7 +53,7 @@ public final class SlowWork<T> implements RowReader {
 
     /// @param work reads the tables only through this object
     public void start(Supplier<T> work) {
-        Thread.ofPlatform().name("long-work").stackSize(Limits.PROGRAM_STACK_BYTES).daemon()
+        Thread.ofPlatform().name("long-work").stackSize(NodeLimits.PROGRAM_STACK_BYTES).daemon()
                 .start(() -> run(work));
     }
 

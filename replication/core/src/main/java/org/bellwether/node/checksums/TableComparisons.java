@@ -1,5 +1,6 @@
 package org.bellwether.node.checksums;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.node.background.TableReader;
 import org.bellwether.api.Outcome;
 import java.time.Duration;
@@ -8,8 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Comparison;
-import org.bellwether.api.Limits;
+import org.bellwether.store.Comparison;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.KeyView;
@@ -51,7 +51,7 @@ public final class TableComparisons implements TableReader {
             Consumer<String> refused) {
         if (index < storage.appliedIndex()) {
             refused.accept(tooLate(index));
-        } else if (open.size() + waiting.size() >= Limits.COMPARISONS_MAX) {
+        } else if (open.size() + waiting.size() >= NodeLimits.COMPARISONS_MAX) {
             refused.accept("too many comparisons are under way");
         } else if (index == storage.appliedIndex()) {
             opened.accept(open());

@@ -11,7 +11,7 @@ import static org.bellwether.node.checksums.RepairState.SOUND;
 import org.bellwether.checks.NodeIntegrity.TableState;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.UnreadableRows;
 import org.bellwether.node.background.BackgroundThread;

@@ -1,5 +1,6 @@
 package org.bellwether.node.config;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import org.bellwether.api.Limits;
 import org.bellwether.raft.RaftConfig;
@@ -35,8 +36,8 @@ public record ClusterConfig(Duration tick, Duration heartbeat, Duration election
                 "hint must be at least one tick and less than the election timeout");
         require(deadAfter.isZero() || deadAfter.compareTo(electionTimeout) > 0,
                 "dead-after must be longer than the election timeout, or 0 for never");
-        require(deadAfter.compareTo(Limits.DEAD_AFTER_MAX) <= 0,
-                "dead-after must be " + Limits.DEAD_AFTER_MAX.toDays() + " days at most");
+        require(deadAfter.compareTo(NodeLimits.DEAD_AFTER_MAX) <= 0,
+                "dead-after must be " + NodeLimits.DEAD_AFTER_MAX.toDays() + " days at most");
         require(diskTimeout.compareTo(electionTimeout) > 0,
                 "the disk timeout must be longer than the election timeout");
     }

@@ -1,5 +1,6 @@
 package org.bellwether.node.config;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import org.bellwether.api.Limits;
 
@@ -39,7 +40,8 @@ public record MaintenanceConfig(long flushBytes, Duration flushAfter, long keepB
             Duration keepTime, long keepBytesMax, Duration markerEvery, int sliceBytes,
             long sendBytesPerSecond) {
         this(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax, markerEvery, sliceBytes,
-                sendBytesPerSecond, Duration.ofDays(1), Limits.PROGRAM_TIME, Duration.ofDays(7));
+                sendBytesPerSecond, Duration.ofDays(1), NodeLimits.PROGRAM_TIME,
+                Duration.ofDays(7));
     }
 
     public MaintenanceConfig {

@@ -1,7 +1,7 @@
 package org.bellwether.node.config;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
-import org.bellwether.api.Limits;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.node.loop.Loop;
@@ -14,12 +14,13 @@ import org.bellwether.node.loop.Loop;
 /// @param pieceBytes the mutations of a large write go into the log in pieces of this size. From
 ///                   512 KiB on, an array takes a whole region of a small G1 heap
 public record Slicing(long loopSteps, int sliceRows, Duration sliceTime, int pieceBytes) {
-    public static final Slicing STANDARD = new Slicing(Limits.TURN_CALL_STEPS, Integer.MAX_VALUE,
-            Limits.TURN_APPLY_TIME, 500 * 1024);
+    public static final Slicing STANDARD = new Slicing(NodeLimits.TURN_CALL_STEPS,
+            Integer.MAX_VALUE,
+            NodeLimits.TURN_APPLY_TIME, 500 * 1024);
 
     /// Returns the budget for one command or one read.
     public TurnBudget budget(Loop loop) {
-        return new TurnBudget(loopSteps, loop::nanoTime, Limits.TURN_CALL_TIME.toNanos())
+        return new TurnBudget(loopSteps, loop::nanoTime, NodeLimits.TURN_CALL_TIME.toNanos())
                 .withMemory(bytes -> bytes <= MemoryBudget.SMALL_WORK_BYTES);
     }
 }

@@ -5,7 +5,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.ProgramRunner;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.loop.Pauses;
@@ -65,7 +65,7 @@ public interface NodeContext {
     /// Reports damage that has left no work half done, and so does not stop the node.
     void tablesDamaged(TableDamage damage);
 
-    /// See [org.bellwether.api.KeyValueStore#writeLimits].
+    /// See [org.bellwether.store.KeyValueStore#writeLimits].
     Limits writeLimits();
 
     /// Returns whether large replies still wait to be sent to peers or clients. The leader executes
@@ -83,7 +83,7 @@ public interface NodeContext {
 
     Pauses pauses();
 
-    /// See [org.bellwether.api.KeyValueStore#stalledNanos].
+    /// See [org.bellwether.store.KeyValueStore#stalledNanos].
     long stalledNanos();
 
     /// Asks the node to dispatch its waiting writes, reads and messages at the end of this turn of

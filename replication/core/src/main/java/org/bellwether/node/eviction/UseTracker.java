@@ -3,7 +3,7 @@ package org.bellwether.node.eviction;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyStatistics;
+import org.bellwether.store.KeyStatistics;
 import org.bellwether.machine.FinishedEntry;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.context.LocalState;

@@ -1,5 +1,6 @@
 package org.bellwether.node.eviction;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -11,7 +12,6 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.machine.FinishedEntry;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.keyspace.Catalog;
@@ -96,7 +96,7 @@ final class VictimSearch {
         if (known == null || candidates.isEmpty()) return;
         long rankMax = rankMax();
         var chosen = new ArrayDeque<StoredKey>();
-        for (long sum = 0; sum < bytes && chosen.size() < Limits.EVICTED_KEYS_MAX
+        for (long sum = 0; sum < bytes && chosen.size() < NodeLimits.EVICTED_KEYS_MAX
                 && !candidates.isEmpty();) {
             var key = candidates.remove().key();
             candidatesBytes -= heapBytesOf(key);

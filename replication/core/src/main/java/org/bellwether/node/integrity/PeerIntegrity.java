@@ -80,7 +80,7 @@ public final class PeerIntegrity {
         for (var member : membership.members()) {
             var peer = member.id();
             if (peer.equals(self) || !transport.isLinked(peer) || !context.isUnderstoodBy(peer))
- continue;
+                continue;
             if (!message.state().equals(told.put(peer, message.state())))
                 context.send(peer, message);
         }

@@ -1,7 +1,7 @@
 package org.bellwether.node.integrity;
 
 import org.bellwether.node.background.TableReader;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.checksums.TableRepair;
 import org.bellwether.node.context.EventLog;

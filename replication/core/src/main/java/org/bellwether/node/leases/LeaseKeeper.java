@@ -1,12 +1,12 @@
 package org.bellwether.node.leases;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.bellwether.api.LeaseEdit;
-import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
@@ -103,7 +103,7 @@ public final class LeaseKeeper {
             receivedTerm = message.term();
             received = new ArrayList<>();
         }
-        if (message.term() == receivedTerm && received.size() < Limits.LEASES_MAX)
+        if (message.term() == receivedTerm && received.size() < NodeLimits.LEASES_MAX)
             received.addAll(message.times());
     }
 

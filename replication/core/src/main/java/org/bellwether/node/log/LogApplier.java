@@ -1,5 +1,6 @@
 package org.bellwether.node.log;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -76,7 +77,7 @@ public final class LogApplier {
             applyThrough(through, done);
             return;
         }
-        long end = loop.nanoTime() + Limits.TURN_APPLY_TIME.toNanos();
+        long end = loop.nanoTime() + NodeLimits.TURN_APPLY_TIME.toNanos();
         try {
             for (int i = 0; i < entries.size(); i++) {
                 boolean isTurnOver = i > 0 && loop.nanoTime() - end >= 0;

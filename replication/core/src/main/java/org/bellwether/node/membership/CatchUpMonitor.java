@@ -1,10 +1,10 @@
 package org.bellwether.node.membership;
 
+import org.bellwether.store.NodeLimits;
 import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.CatchUp;
-import org.bellwether.api.ClusterEvent.Kind;
-import org.bellwether.api.Limits;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.context.EventLog;
@@ -20,7 +20,7 @@ final class CatchUpMonitor {
     private static final Logger log = LoggerFactory.getLogger(CatchUpMonitor.class);
 
     /// A node that is less far behind catches up within a moment.
-    private static final long FAR_BEHIND_ENTRIES = Limits.FAR_BEHIND_ENTRIES;
+    private static final long FAR_BEHIND_ENTRIES = NodeLimits.FAR_BEHIND_ENTRIES;
     private static final long CAUGHT_UP_ENTRIES = 200;
     private static final long LOG_FIRST_NANOS = 2_000_000_000L;
     private static final long LOG_INTERVAL_NANOS = 5_000_000_000L;

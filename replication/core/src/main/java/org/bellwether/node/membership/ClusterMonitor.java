@@ -9,7 +9,7 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.ScriptRecord;
+import org.bellwether.store.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.log.Recovered;
 import org.bellwether.node.checksums.Divergence;

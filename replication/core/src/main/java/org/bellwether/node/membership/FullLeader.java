@@ -1,7 +1,7 @@
 package org.bellwether.node.membership;
 
 import java.util.function.Consumer;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.config.NodeSettings;

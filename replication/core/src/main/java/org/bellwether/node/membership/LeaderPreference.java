@@ -3,7 +3,7 @@ package org.bellwether.node.membership;
 import java.time.Duration;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.config.NodeSettings;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Member;
 import org.bellwether.node.checksums.TableRepair;

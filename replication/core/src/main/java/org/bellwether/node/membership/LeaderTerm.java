@@ -94,8 +94,8 @@ public final class LeaderTerm {
     }
 
     /// See [MachineUpgrade#stopBesideOlderRelease].
-    public void stopBesideOlderRelease(Raft raft) {
-        upgrade.stopBesideOlderRelease(raft);
+    public void stopBesideOlderRelease(Raft raft, long nowNanos) {
+        upgrade.stopBesideOlderRelease(raft, nowNanos);
     }
 
     /// See [MachineUpgrade#isOutdated].

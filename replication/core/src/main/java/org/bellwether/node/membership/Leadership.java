@@ -4,7 +4,7 @@ import java.util.List;
 import org.bellwether.api.ClusterView;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;

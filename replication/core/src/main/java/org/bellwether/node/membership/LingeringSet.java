@@ -1,11 +1,11 @@
 package org.bellwether.node.membership;
 
+import org.bellwether.store.NodeLimits;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import org.bellwether.api.Limits;
 
 /// The troubles of a node. Each ends only after it was absent for a while, so that events do not
 /// flicker.
@@ -25,7 +25,7 @@ final class LingeringSet<T extends Enum<T>> {
             if (present.contains(trouble)) {
                 seenNanos.put(trouble, nowNanos);
                 if (seen == null) changed.accept(trouble, true);
-            } else if (seen != null && nowNanos - seen > Limits.TROUBLE_AFTERGLOW.toNanos()) {
+            } else if (seen != null && nowNanos - seen > NodeLimits.TROUBLE_AFTERGLOW.toNanos()) {
                 seenNanos.remove(trouble);
                 changed.accept(trouble, false);
             }

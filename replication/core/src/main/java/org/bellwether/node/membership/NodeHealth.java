@@ -1,5 +1,6 @@
 package org.bellwether.node.membership;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.node.room.DiskRoom;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -9,10 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Trouble;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.config.NodeSettings;
@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// Knows which nodes have trouble: a slow or full disk, bad links, too little CPU time, or a large lag. Each node
 /// reports its own state to the leader. The leader adds how far behind each node is, also for silent ones, publishes the
 /// result to all nodes, and records it in the events.
-///
-/// Older programs cannot read these messages. They go only to nodes that have shown support for them: a
-/// follower in its report, a leader by sending one.
 final class NodeHealth {
     private static final long REPORT_AGE_MAX_NANOS = 2_000_000_000L;
     /// A node that is silent for this long is reported as down.
@@ -207,7 +204,8 @@ final class NodeHealth {
         var now = EnumSet.noneOf(Trouble.class);
         var report = record.report;
         if (report != null && nowNanos - record.reportNanos <= REPORT_AGE_MAX_NANOS) {
-            if (report.unsyncedMillis() >= Limits.SLOW_DISK.toMillis()) now.add(Trouble.SLOW_DISK);
+            if (report.unsyncedMillis() >= NodeLimits.SLOW_DISK.toMillis())
+                now.add(Trouble.SLOW_DISK);
             if (report.full()) now.add(Trouble.DISK_FULL);
             if (report.starved()) now.add(Trouble.SLOW_PROCESSOR);
         }
@@ -221,8 +219,8 @@ final class NodeHealth {
         // Over the leader's slow links, every node seems to lag.
         if (hasCaughtUp || isSilent || diagnosis.has(self, Symptom.SLOW_LINK))
             record.behindSinceNanos = nowNanos;
-        boolean far = known && raft.commitIndex() - applied > Limits.FAR_BEHIND_ENTRIES
-                || nowNanos - record.behindSinceNanos > Limits.FAR_BEHIND.toNanos();
+        boolean far = known && raft.commitIndex() - applied > NodeLimits.FAR_BEHIND_ENTRIES
+                || nowNanos - record.behindSinceNanos > NodeLimits.FAR_BEHIND.toNanos();
         // A silent node is down, and a new one is catching up: each is reported as that only.
         if (isSilent) record.troubles.remove(Trouble.FAR_BEHIND);
         if (far && !isSilent && !record.isJoining) now.add(Trouble.FAR_BEHIND);

@@ -76,8 +76,7 @@ public final class QueueMonitor implements QueueReports {
     /// Whether [#saveIn] has work.
     public boolean hasUnsaved() {
         var survey = survey();
-        return survey != null && survey.table.hasUnsaved() && survey.isLoaded()
-;
+        return survey != null && survey.table.hasUnsaved() && survey.isLoaded();
     }
 
     /// Adds some changed notes to the end of an entry.

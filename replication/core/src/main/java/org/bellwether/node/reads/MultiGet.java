@@ -1,11 +1,11 @@
 package org.bellwether.node.reads;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.ReadCaller;
+import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Result;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.LargeStrings;
@@ -42,7 +42,7 @@ final class MultiGet {
                     && !storage.isInMemory(machine.catalog().rowKey(database, key)))
                 return null;
             // Beyond the bytes of a turn, a split string is left to the background, like a large one.
-            var row = bytes > Limits.TURN_READ_BYTES
+            var row = bytes > NodeLimits.TURN_READ_BYTES
                     ? machine.stored(database, key)
                     : machine.joined(database, key);
             int largeBytes = LargeStrings.length(row);
@@ -58,7 +58,7 @@ final class MultiGet {
             }
             var refusal = caller.refusal(bytes);
             // A read of large or many values waits for memory.
-            hasLongValue |= refusal != null && bytes > Limits.TURN_READ_BYTES;
+            hasLongValue |= refusal != null && bytes > NodeLimits.TURN_READ_BYTES;
             if (refusal != null && !(hasLongValue && refusal.isSafeToRetry())) return refusal;
         }
         if (hasLongValue) return machine.withLargeValues(bytes);

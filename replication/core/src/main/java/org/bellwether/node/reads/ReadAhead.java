@@ -11,7 +11,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
-import org.bellwether.api.ReadCaller;
+import org.bellwether.store.ReadCaller;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.Payload;

@@ -1,5 +1,6 @@
 package org.bellwether.node.reads;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,10 +13,10 @@ import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
-import org.bellwether.api.ReadCaller;
+import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.machine.DryRun;
 import org.bellwether.machine.Machine;
@@ -191,7 +192,7 @@ final class ReadScheduler {
     }
 
     private boolean isTurnUsedUp() {
-        return usedBytes >= Limits.TURN_READ_BYTES;
+        return usedBytes >= NodeLimits.TURN_READ_BYTES;
     }
 
     private boolean mayAnswer(PendingRead read) {
@@ -283,8 +284,8 @@ final class ReadScheduler {
             throw broken;
         }
         usedBytes += RANGE_BYTES_MIN + Math.max(machine.lookedUpBytes() - before,
-                budget.steps() * Limits.TURN_READ_BYTES / Limits.TURN_PROGRAM_STEPS);
-        if (usedBytes >= Limits.TURN_READ_BYTES / 2) scheduleTurn();
+                budget.steps() * NodeLimits.TURN_READ_BYTES / NodeLimits.TURN_PROGRAM_STEPS);
+        if (usedBytes >= NodeLimits.TURN_READ_BYTES / 2) scheduleTurn();
         if (page == null)
             background.readLong.accept(range, read);
         else
@@ -311,8 +312,8 @@ final class ReadScheduler {
             read.answer(context.notReady());
             throw broken;
         }
-        usedBytes += run.steps() * Limits.TURN_READ_BYTES / Limits.TURN_PROGRAM_STEPS;
-        if (usedBytes >= Limits.TURN_READ_BYTES / 2) scheduleTurn();
+        usedBytes += run.steps() * NodeLimits.TURN_READ_BYTES / NodeLimits.TURN_PROGRAM_STEPS;
+        if (usedBytes >= NodeLimits.TURN_READ_BYTES / 2) scheduleTurn();
         if (hasFoundExpiredKey(read.attempts++))
             held.delay(read, ExpiryWait.RETRY);
         else
@@ -327,7 +328,7 @@ final class ReadScheduler {
         } else if (refusal != null) {
             read.answer(refusal);
         } else if (!read.rowsLoaded && caller != null && readAhead.holdsBack(caller)) {
-            usedBytes += Limits.TURN_READ_BYTES_MIN;
+            usedBytes += NodeLimits.TURN_READ_BYTES_MIN;
             readAhead.addBehindEarlier(read, plain);
         } else if (plain.parts() > LOOP_KEYS_MAX) {
             readInBackground(plain, read);
@@ -343,7 +344,7 @@ final class ReadScheduler {
             } else if (found != null) {
                 read.answer(found);
             } else {
-                usedBytes += Limits.TURN_READ_BYTES_MIN;
+                usedBytes += NodeLimits.TURN_READ_BYTES_MIN;
                 readAhead.fetch(read, plain);
             }
         }
@@ -388,11 +389,11 @@ final class ReadScheduler {
         Outcome found;
         if (caller != null && read instanceof Read.GetMany(var keys)) {
             found = multiGet.lookUp(0, keys, caller, rowsLoaded);
-            usedBytes += (long) Limits.TURN_READ_BYTES_MIN * keys.size();
+            usedBytes += (long) NodeLimits.TURN_READ_BYTES_MIN * keys.size();
         } else if (caller != null
                 && read instanceof Read.InDatabase(int database, Read.GetMany(var keys))) {
             found = multiGet.lookUp(database, keys, caller, rowsLoaded);
-            usedBytes += (long) Limits.TURN_READ_BYTES_MIN * keys.size();
+            usedBytes += (long) NodeLimits.TURN_READ_BYTES_MIN * keys.size();
         } else if (isQuery(read)) {
             var budget = slicing.budget(loop);
             long beganNanos = loop.nanoTime();
@@ -400,15 +401,15 @@ final class ReadScheduler {
             if (caller instanceof PatientCaller timed)
                 timed.onExecuted(0, loop.nanoTime() - beganNanos);
             steps = budget.steps();
-            usedBytes += Limits.TURN_READ_BYTES_MIN;
+            usedBytes += NodeLimits.TURN_READ_BYTES_MIN;
         } else {
             found = machine.read(read);
-            usedBytes += Limits.TURN_READ_BYTES_MIN;
+            usedBytes += NodeLimits.TURN_READ_BYTES_MIN;
         }
         usedBytes += Math.max(machine.lookedUpBytes() - before,
-                steps * Limits.TURN_READ_BYTES
-                        / Limits.TURN_PROGRAM_STEPS);
-        if (usedBytes >= Limits.TURN_READ_BYTES / 2) scheduleTurn();
+                steps * NodeLimits.TURN_READ_BYTES
+                        / NodeLimits.TURN_PROGRAM_STEPS);
+        if (usedBytes >= NodeLimits.TURN_READ_BYTES / 2) scheduleTurn();
         return found;
     }
 

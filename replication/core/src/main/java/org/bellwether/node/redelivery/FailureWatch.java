@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.NodeView;
+import org.bellwether.store.NodeView;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.transport.PeerMessage;
 import org.slf4j.Logger;

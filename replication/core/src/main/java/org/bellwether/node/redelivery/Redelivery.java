@@ -1,5 +1,6 @@
 package org.bellwether.node.redelivery;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,7 +14,6 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Step;
@@ -71,7 +71,7 @@ public final class Redelivery implements PopTracker {
     private final Set<ReplyWatch> watches = new LinkedHashSet<>();
     private RedeliveryScope queues = RedeliveryScope.NONE;
     private KeptTotals kept = KeptTotals.NONE;
-    private long keptBytesMax = Limits.KEPT_BYTES_MAX;
+    private long keptBytesMax = NodeLimits.KEPT_BYTES_MAX;
     private int batchesInFlight;
     private long lastBatchNanos;
     /// Due confirmations leave with the next pop, whose entry they share, or else at the next tick.
@@ -125,7 +125,7 @@ public final class Redelivery implements PopTracker {
 
     @Override
     public boolean isFull() {
-        return known.size() >= Limits.KEPT_POPS_MAX || kept.bytes() >= keptBytesMax;
+        return known.size() >= NodeLimits.KEPT_POPS_MAX || kept.bytes() >= keptBytesMax;
     }
 
     @Override
@@ -180,7 +180,7 @@ public final class Redelivery implements PopTracker {
     @Nullable
     PopDelivery begin(Recipient recipient, Risk risk) {
         writeDueConfirmations();
-        if (known.size() >= Limits.KEPT_POPS_MAX) return null;
+        if (known.size() >= NodeLimits.KEPT_POPS_MAX) return null;
         if (lastNumber == 0) {
             firstNumber = parts.platform().firstRequestId();
             lastNumber = firstNumber;
@@ -411,7 +411,8 @@ public final class Redelivery implements PopTracker {
         checkPops(sent, State.SENT);
         checkPops(inDoubt, State.IN_DOUBT);
         checkPops(toConfirm, State.CONFIRMING);
-        checks().expect(known.size() <= Limits.KEPT_POPS_MAX, "the open pops exceed their limit");
+        checks().expect(known.size() <= NodeLimits.KEPT_POPS_MAX,
+                "the open pops exceed their limit");
         checks().expect(batchesInFlight >= 0 && batchesInFlight <= BATCHES_IN_FLIGHT_MAX,
                 "the count of running confirmations is out of range");
         checks().expect(kept.pops() > 0 ? kept.bytes() >= 0 : kept.equals(KeptTotals.NONE),

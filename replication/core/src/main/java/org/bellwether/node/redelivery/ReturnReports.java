@@ -3,7 +3,7 @@ package org.bellwether.node.redelivery;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.bellwether.api.ClusterEvent;
+import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.call.ReturnedJobs;
 import org.bellwether.transport.PeerMessage;

@@ -22,7 +22,7 @@ public class PendingRead extends PendingCall {
         this.read = read;
     }
 
-    /// See [org.bellwether.api.ReadCaller#awaitsMemory].
+    /// See [org.bellwether.store.ReadCaller#awaitsMemory].
     public boolean awaitsMemory() {
         var caller = readCaller();
         return caller != null && caller.awaitsMemory();

@@ -1,5 +1,6 @@
 package org.bellwether.node.requests;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,7 +17,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.machine.Machine;
@@ -182,7 +183,7 @@ public final class SentRequests {
             Consumer<Outcome> caller) {
         var acceptance = new SentAcceptance(id, leader, ticks, caller);
         acceptance.dueTick = ticks
-                + config.ticks(Limits.WAIT_LEADER_TIMEOUT.plus(config.electionTimeout()));
+                + config.ticks(NodeLimits.WAIT_LEADER_TIMEOUT.plus(config.electionTimeout()));
         acceptances.put(acceptance.id, acceptance);
     }
 
@@ -338,7 +339,7 @@ public final class SentRequests {
         if (acceptances.isEmpty() || ticks % config.ticks(config.heartbeat()) != 0) return;
         // A session can accept an offer just after its term or its fence was passed.
         settle();
-        boolean hasStalled = stalledNanos >= Limits.WAIT_LEADER_TIMEOUT.toNanos();
+        boolean hasStalled = stalledNanos >= NodeLimits.WAIT_LEADER_TIMEOUT.toNanos();
         for (var acceptance : List.copyOf(acceptances.values())) {
             if (!isWaiting(acceptance)) continue;
             boolean isOld = ticks - acceptance.startTick >= acceptanceTicksMax;

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.bellwether.node.background.TableReader;
 import org.bellwether.api.Outcome;
 import java.time.Duration;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.NodeId;
 import org.bellwether.checks.NodeIntegrity.TableState;
 import org.bellwether.node.config.NodeSettings;

@@ -1,5 +1,6 @@
 package org.bellwether.node.scans;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,9 +18,9 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Item;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Listing;
+import org.bellwether.store.Listing;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
@@ -44,10 +45,10 @@ public final class Listings {
     /// The values that an unused listing keeps must not cause the node to refuse writes.
     private static final Duration IDLE_MAX_IF_CONGESTED = Duration.ofSeconds(2);
     private static final int PAGES_WAITING_MAX = 64;
-    private static final int SCAN_PLACES = PAGES_WAITING_MAX - Limits.LISTINGS_MAX;
+    private static final int SCAN_PLACES = PAGES_WAITING_MAX - NodeLimits.LISTINGS_MAX;
     private static final int UNOPENED_MAX = 4_096;
     private static final Outcome BUSY = new Outcome.Overloaded(Outcome.Busy.FULL,
-            Limits.LISTINGS_MAX + " listings of keys are being read");
+            NodeLimits.LISTINGS_MAX + " listings of keys are being read");
 
     private final Supplier<KeyView> views;
     private final BooleanSupplier isCongested;
@@ -101,7 +102,7 @@ public final class Listings {
     @Nullable
     Listing begin(Bytes prefix) {
         long scans = open.stream().filter(each -> each.isCheapScan).limit(SCAN_PLACES).count();
-        if (open.size() - scans >= Limits.LISTINGS_MAX) {
+        if (open.size() - scans >= NodeLimits.LISTINGS_MAX) {
             var unused = open.stream().filter(each -> each.pages == 0).findFirst();
             if (unused.isEmpty()) return null;
             unused.get().close();

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyStatistics;
+import org.bellwether.store.KeyStatistics;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.KeyView;

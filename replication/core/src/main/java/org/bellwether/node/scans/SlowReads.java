@@ -1,5 +1,6 @@
 package org.bellwether.node.scans;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.node.background.TableReader;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -8,7 +9,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
@@ -67,7 +67,7 @@ public final class SlowReads implements TableReader {
         this.storage = state.storage();
         this.machine = state.machine();
         this.background = background;
-        this.stepsMax = Math.min(Limits.LONG_READ_STEPS_MAX,
+        this.stepsMax = Math.min(NodeLimits.LONG_READ_STEPS_MAX,
                 budget.heapBytes() / HEAP_BYTES_PER_STEP);
         this.replyBytesMax = budget.replyBytes();
     }

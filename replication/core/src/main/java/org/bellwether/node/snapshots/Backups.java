@@ -1,12 +1,12 @@
 package org.bellwether.node.snapshots;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.node.background.TableReader;
 import org.bellwether.api.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.bellwether.api.Backup;
-import org.bellwether.api.Limits;
+import org.bellwether.store.Backup;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.background.BackgroundThread;
@@ -31,7 +31,7 @@ public final class Backups implements TableReader {
 
     /// Whether another backup may begin.
     public boolean hasRoom() {
-        return open.size() < Limits.BACKUPS_MAX;
+        return open.size() < NodeLimits.BACKUPS_MAX;
     }
 
     public Backup begin(KeyView view, SnapshotHead head) {

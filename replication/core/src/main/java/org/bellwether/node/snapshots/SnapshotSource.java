@@ -1,5 +1,6 @@
 package org.bellwether.node.snapshots;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.machine.keyspace.RowTotals;
 import java.util.function.Supplier;
 import org.bellwether.request.RulesVersion;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.config.ClusterConfig;
@@ -205,7 +205,7 @@ public final class SnapshotSource implements TableReader {
     private @Nullable String whyUnable(Raft raft) {
         if (!hasPosition(storage, raft)) return "this node is installing one itself";
 
-        return transfers.size() < Limits.SNAPSHOTS_SENT_MAX
+        return transfers.size() < NodeLimits.SNAPSHOTS_SENT_MAX
                 ? null
                 : "this node is already sending " + transfers.size();
     }

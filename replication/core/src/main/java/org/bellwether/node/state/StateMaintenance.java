@@ -1,18 +1,18 @@
 package org.bellwether.node.state;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.node.room.RoomParts;
 import org.bellwether.node.room.DiskRoom;
 import org.bellwether.node.background.TableReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import org.bellwether.api.Backup;
+import org.bellwether.store.Backup;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.ClusterEvent.Kind;
-import org.bellwether.api.Comparison;
-import org.bellwether.api.KeyStatistics;
-import org.bellwether.api.Limits;
-import org.bellwether.api.Listing;
+import org.bellwether.store.ClusterEvent.Kind;
+import org.bellwether.store.Comparison;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.store.Listing;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -304,7 +304,7 @@ public final class StateMaintenance {
             return new Outcome.Overloaded(Busy.NOT_READY, "this node is installing a snapshot");
         return backups.hasRoom()
                 ? null
-                : new Outcome.Overloaded(Busy.FULL, Limits.BACKUPS_MAX
+                : new Outcome.Overloaded(Busy.FULL, NodeLimits.BACKUPS_MAX
                         + " backups are being read from this node, which is the limit");
     }
 

@@ -141,7 +141,7 @@ public final class ClusterTime {
     }
 
     public void applied(Entry entry) {
- lastAppliedTerm = entry.term();
+        lastAppliedTerm = entry.term();
         if (entry.kind() != Entry.Kind.COMMANDS || Payload.isUpgrade(entry.payload()))
             wallClocks.clusterChanged();
         // A leader applies the empty entry of its term before any write.

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///   may be old. A learner that is down does not, because the cluster can do without it.
 public final class MachineUpgrade {
     private final Duration delay;
+    private final Duration electionTimeout;
     private final Machine machine;
     private final ClusterTime time;
     private final NodeContext context;
@@ -48,6 +49,7 @@ public final class MachineUpgrade {
     private final Map<NodeId, Integer> knownVersions = new HashMap<>();
     private final List<PendingWrite> requests = new ArrayList<>();
     private int proposed;
+    private @Nullable Long oldVoterSeenNanos;
     private boolean isWritingNote;
     /// Whether a member has reported the previous binary since the note was last found absent.
     private boolean hasSeenOldBinary;
@@ -56,6 +58,7 @@ public final class MachineUpgrade {
     public MachineUpgrade(NodeSettings settings, Raft raft, Machine machine, ClusterTime time,
             NodeContext context, BiConsumer<Command, Runnable> writer) {
         this.delay = settings.maintenance().upgradeAfter();
+        this.electionTimeout = settings.cluster().electionTimeout();
         this.machine = machine;
         this.time = time;
         this.context = context;
@@ -117,17 +120,19 @@ public final class MachineUpgrade {
         }
     }
 
-    /// Stops this leader if it cannot raise the version to the floor, and keeps an older node from
-    /// leading.
-    public void stopBesideOlderRelease(Raft raft) {
+    /// Stops this leader if it cannot raise the version to the floor, and keeps an older voter from
+    /// leading. The reports of the other voters get one election timeout to arrive.
+    public void stopBesideOlderRelease(Raft raft, long nowNanos) {
         if (!machine.hasOldData() || !time.isSet(raft) || proposed > 0
                 || majorityKnowsFloor(raft.membership()))
             return;
-        for (var member : raft.membership().members()) {
-            if (knownVersions.getOrDefault(member.id(), RulesVersion.FLOOR) < RulesVersion.FLOOR) {
-                context.fail(new OlderReleaseException(member.name(), machine.version()));
-                return;
-            }
+        for (var voter : raft.membership().voters()) {
+            if (knownVersions.getOrDefault(voter, RulesVersion.FLOOR) >= RulesVersion.FLOOR)
+                continue;
+            if (oldVoterSeenNanos == null) oldVoterSeenNanos = nowNanos;
+            if (nowNanos - oldVoterSeenNanos >= electionTimeout.toNanos())
+                context.fail(new OlderReleaseException(context.nameOf(voter), machine.version()));
+            return;
         }
     }
 

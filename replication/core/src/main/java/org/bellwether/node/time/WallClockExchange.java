@@ -140,7 +140,7 @@ public final class WallClockExchange {
 
     private void askIfDue(Raft raft, long nowNanos) {
         if (nowNanos - roundNanos < ROUND_NANOS) return;
- roundNanos = nowNanos;
+        roundNanos = nowNanos;
         for (var member : raft.membership().members()) {
             if (!member.id().equals(self) && transport.isLinked(member.id())) ask(member.id());
         }

@@ -1,14 +1,14 @@
 package org.bellwether.node.waits;
 
+import org.bellwether.store.NodeLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.node.requests.RequestId;
@@ -115,7 +115,7 @@ final class LeaderSessions {
                     ? new Outcome.Refused(refusal)
                     : new Outcome.Overloaded(Busy.FULL,
                             "the blocked commands of all nodes have reached their limit of "
-                                    + Limits.LEADER_WAITS_BYTES_MAX + " bytes")));
+                                    + NodeLimits.LEADER_WAITS_BYTES_MAX + " bytes")));
             return;
         }
         var call = new QueuedCall(session, enter, blocking, placeOf(session, enter), serial++);

@@ -3,7 +3,7 @@ package org.bellwether.node.waits;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitRequest;

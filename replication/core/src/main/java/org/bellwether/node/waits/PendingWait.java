@@ -2,9 +2,9 @@ package org.bellwether.node.waits;
 
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
-import org.bellwether.api.Wait;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.PatientCaller;
+import org.bellwether.store.Wait;
+import org.bellwether.store.WaitingCall;
 import org.jspecify.annotations.Nullable;
 
 /// A call of a client of this node that has no outcome yet.

@@ -1,8 +1,8 @@
 package org.bellwether.node.waits;
 
+import org.bellwether.store.NodeLimits;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -50,7 +50,7 @@ final class PopChecks {
             beforeRead = new LinkedHashSet<>();
         }
         isReading = true;
-        parts.host().awaitCaughtUp(Limits.WAIT_LEADER_TIMEOUT, this::onRead);
+        parts.host().awaitCaughtUp(NodeLimits.WAIT_LEADER_TIMEOUT, this::onRead);
     }
 
     private void onRead(Outcome outcome) {

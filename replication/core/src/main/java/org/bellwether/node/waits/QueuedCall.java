@@ -2,7 +2,7 @@ package org.bellwether.node.waits;
 
 import java.util.List;
 import java.util.Objects;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitRequest;

@@ -1,5 +1,6 @@
 package org.bellwether.node.waits;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -7,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
-import org.bellwether.api.Limits;
 import org.bellwether.fields.NamedCall;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.transport.PeerMessage;
@@ -45,7 +45,7 @@ final class SessionToLeader {
 
     /// Whether another call may enter. The limit bounds the size of a message, and the leader's work in one turn.
     boolean hasRoom() {
-        return enteringBytes < Limits.WAITS_ENTERING_BYTES_MAX;
+        return enteringBytes < NodeLimits.WAITS_ENTERING_BYTES_MAX;
     }
 
     void enter(PendingPop pop, long nowNanos) {

@@ -3,7 +3,7 @@ package org.bellwether.node.waits;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.rows.ValueType;
 import org.jspecify.annotations.Nullable;

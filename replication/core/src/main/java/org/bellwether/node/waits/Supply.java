@@ -1,6 +1,6 @@
 package org.bellwether.node.waits;
 
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.storage.StorageDamagedException;

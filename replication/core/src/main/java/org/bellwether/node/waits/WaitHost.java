@@ -7,7 +7,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.node.requests.KnownLeader;
@@ -24,7 +24,7 @@ public interface WaitHost {
     /// Whether this node leads, and has applied all entries of earlier terms.
     boolean acceptsWrites();
 
-    /// See [org.bellwether.api.KeyValueStore#stalledNanos].
+    /// See [org.bellwether.store.KeyValueStore#stalledNanos].
     long stalledNanos();
 
     /// Whether this node's writes to the leader of a term wait for earlier ones that are in doubt.
@@ -51,7 +51,7 @@ public interface WaitHost {
     /// also while the node accepts no more from its own clients.
     void write(RequestId.BlockedPop id, Command command, Duration timeout, PatientCaller reply);
 
-    /// See [org.bellwether.api.KeyValueStore#read].
+    /// See [org.bellwether.store.KeyValueStore#read].
     void read(Read read, Consistency consistency, Duration timeout, Consumer<Outcome> reply);
 
     /// Replies when this node has applied all that a linearizable read must see.

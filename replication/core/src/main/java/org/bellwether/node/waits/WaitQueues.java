@@ -1,5 +1,6 @@
 package org.bellwether.node.waits;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,13 +15,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.jobs.PopForm;
 import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.OpenEntry;
@@ -135,7 +135,7 @@ final class WaitQueues {
     // Requests of nodes.
 
     boolean hasRoomFor(WaitingCall call) {
-        return heldBytes + call.heldBytes() <= Limits.LEADER_WAITS_BYTES_MAX;
+        return heldBytes + call.heldBytes() <= NodeLimits.LEADER_WAITS_BYTES_MAX;
     }
 
     void add(QueuedCall call) {
@@ -256,7 +256,7 @@ final class WaitQueues {
     }
 
     private boolean mayOffer() {
-        return servedBytes < Limits.WAITS_SERVED_BYTES_MAX;
+        return servedBytes < NodeLimits.WAITS_SERVED_BYTES_MAX;
     }
 
     /// Puts a call into its queues. It gets an offer from the first of its keys that has an element left for it.
@@ -409,7 +409,7 @@ final class WaitQueues {
             call.moveTo(State.RUNNING, checks);
             var id = new RequestId.BlockedPop(call.session.node, call.session.id, call.id,
                     call.session.wantsReceipts);
-            host.write(id, call.reservation().call().asCommand(), Limits.WAIT_LEADER_TIMEOUT,
+            host.write(id, call.reservation().call().asCommand(), NodeLimits.WAIT_LEADER_TIMEOUT,
                     new PopCaller(this, call));
         }
     }
@@ -417,7 +417,7 @@ final class WaitQueues {
     private record PopCaller(WaitQueues queues, QueuedCall call) implements PatientCaller {
         @Override
         public long patienceNanos() {
-            return Limits.WAIT_LEADER_TIMEOUT.toNanos();
+            return NodeLimits.WAIT_LEADER_TIMEOUT.toNanos();
         }
 
         @Override

@@ -1,13 +1,13 @@
 package org.bellwether.node.waits;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.TreeSet;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Result;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 
 /// All waiting calls of this node's clients: their memory and their timeouts.
 final class WaitRegistry {
@@ -46,7 +46,7 @@ final class WaitRegistry {
     }
 
     boolean hasRoomFor(WaitingCall call) {
-        return heldBytes + call.heldBytes() <= Limits.WAITS_BYTES_MAX;
+        return heldBytes + call.heldBytes() <= NodeLimits.WAITS_BYTES_MAX;
     }
 
     void add(PendingWait wait) {
@@ -82,8 +82,9 @@ final class WaitRegistry {
             long overdue = now - wait.deadlineNanos;
             if (wait.mayReplyEmpty()) {
                 wait.answerEmpty();
-            } else if (Math.min(overdue, parts.host().stalledNanos()) > Limits.WAIT_LEADER_TIMEOUT
-                    .toNanos()) {
+            } else if (Math.min(overdue,
+                    parts.host().stalledNanos()) > NodeLimits.WAIT_LEADER_TIMEOUT
+                            .toNanos()) {
                 wait.answer(new Outcome.Overloaded(Busy.NO_LEADER,
                         "no leader confirmed in time that the keys are empty; try again"));
             } else {

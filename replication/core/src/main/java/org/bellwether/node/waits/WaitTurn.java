@@ -1,12 +1,12 @@
 package org.bellwether.node.waits;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
-import org.bellwether.api.Limits;
 import org.bellwether.node.loop.Loop;
 
-/// Runs the work on waiting calls at the end of a turn of the loop, for [Limits#TURN_WAIT_TIME]. The rest follows in the next turn.
+/// Runs the work on waiting calls at the end of a turn of the loop, for [NodeLimits#TURN_WAIT_TIME]. The rest follows in the next turn.
 final class WaitTurn {
-    private static final long TURN_NANOS = Limits.TURN_WAIT_TIME.toNanos();
+    private static final long TURN_NANOS = NodeLimits.TURN_WAIT_TIME.toNanos();
     /// The time that a front end needs to send one reply, later in the same turn.
     private static final long REPLY_NANOS = 10_000;
 

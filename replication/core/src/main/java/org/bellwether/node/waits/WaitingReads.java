@@ -1,5 +1,6 @@
 package org.bellwether.node.waits;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,12 +9,11 @@ import java.util.SequencedSet;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Result;
-import org.bellwether.api.Wait;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.Wait;
+import org.bellwether.store.WaitingCall;
 import org.jspecify.annotations.Nullable;
 
 /// The calls of `XREAD` that wait on this node. They take nothing, so they need neither the leader's queues nor an order among
@@ -106,7 +106,7 @@ final class WaitingReads {
     }
 
     private void readFirst(Reader reader) {
-        parts.host().read(reader.call.asRead(), reader.consistency, Limits.WAIT_LEADER_TIMEOUT,
+        parts.host().read(reader.call.asRead(), reader.consistency, NodeLimits.WAIT_LEADER_TIMEOUT,
                 outcome -> onFirstRead(reader, outcome));
     }
 
@@ -202,7 +202,7 @@ final class WaitingReads {
         var call = Objects.requireNonNull(reader.resolved);
         int position = call.awaitedKeys().indexOf(key);
         parts.host().read(call.withKeys(at -> at == position).asRead(), Consistency.LOCAL,
-                Limits.WAIT_LEADER_TIMEOUT, outcome -> onRead(reader, outcome));
+                NodeLimits.WAIT_LEADER_TIMEOUT, outcome -> onRead(reader, outcome));
     }
 
     private void onRead(Reader reader, Outcome outcome) {

@@ -1,15 +1,15 @@
 package org.bellwether.node.waits;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
-import org.bellwether.api.Wait;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.Wait;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.node.requests.KnownLeader;
@@ -18,7 +18,7 @@ import org.bellwether.node.writes.WaitingCalls;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
-/// Implements [org.bellwether.api.KeyValueStore#await]. Each node keeps the calls of its own clients ([WaitingPops],
+/// Implements [org.bellwether.store.KeyValueStore#await]. Each node keeps the calls of its own clients ([WaitingPops],
 /// [WaitingReads]), and the leader decides whose turn it is ([WaitQueues]). The leader's own calls take the same way as those of
 /// other nodes, without the network. Used on the loop only.
 public final class Waits implements WaitingCalls {
@@ -42,7 +42,7 @@ public final class Waits implements WaitingCalls {
         this.outbox = new ReplyOutbox(turn, this::send);
     }
 
-    /// See [org.bellwether.api.KeyValueStore#await].
+    /// See [org.bellwether.store.KeyValueStore#await].
     public Wait add(WaitingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
         var refusal = refusalOf(call);
         if (refusal != null) {
@@ -52,7 +52,7 @@ public final class Waits implements WaitingCalls {
         if (!registry.hasRoomFor(call)) {
             reply.accept(new Outcome.Overloaded(Busy.FULL,
                     "the blocked commands of this node have reached their limit of "
-                            + Limits.WAITS_BYTES_MAX + " bytes"));
+                            + NodeLimits.WAITS_BYTES_MAX + " bytes"));
             return Wait.ENDED;
         }
         if (!call.call().signature().writes()) return reads.add(call, consistency, reply);

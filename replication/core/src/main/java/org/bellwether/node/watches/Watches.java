@@ -1,5 +1,6 @@
 package org.bellwether.node.watches;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,8 +16,7 @@ import org.bellwether.api.ChangesRead;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyRange;
-import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.Limits;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
@@ -134,8 +134,8 @@ public final class Watches {
     }
 
     private void serve() {
-        long readBytesMax = history.readBytes() + Limits.TURN_READ_BYTES;
-        wakeForNewPages(readBytesMax - Limits.TURN_READ_BYTES / 2);
+        long readBytesMax = history.readBytes() + NodeLimits.TURN_READ_BYTES;
+        wakeForNewPages(readBytesMax - NodeLimits.TURN_READ_BYTES / 2);
         beginning.removeIf(watcher -> seen.records(watcher.range) && ready.add(watcher));
         for (int i = 0; i < TURN_READS_MAX && !ready.isEmpty()
                 && (i == 0 || history.readBytes() < readBytesMax); i++)

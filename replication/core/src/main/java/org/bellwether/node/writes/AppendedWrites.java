@@ -5,7 +5,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
 import org.bellwether.api.Ack;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.Token;
@@ -56,7 +55,7 @@ public final class AppendedWrites {
     }
 
     /// Returns the work of all entries that are not applied yet, in the unit of
-    /// [Limits#ENTRY_WORK_BYTES].
+    /// [NodeLimits#ENTRY_WORK_BYTES].
     public long work() {
         return work;
     }

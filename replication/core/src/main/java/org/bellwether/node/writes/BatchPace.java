@@ -1,16 +1,16 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
-import org.bellwether.api.Limits;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Raft;
 
 /// Decides for how long a leader collects writes. Each batch costs every node a message, a sync and
 /// a commit to its storage. So while one batch is on its way, the next one grows: for
-/// [Limits#BATCH_WAIT], and then until the leader's disk is free. Before that, it would only wait
+/// [NodeLimits#BATCH_WAIT], and then until the leader's disk is free. Before that, it would only wait
 /// in the disk's queue, where no write can join it.
 final class BatchPace {
-    private static final long WAIT_NANOS = Limits.BATCH_WAIT.toNanos();
+    private static final long WAIT_NANOS = NodeLimits.BATCH_WAIT.toNanos();
     /// Batches that are this far apart cost little.
     private static final long DISK_WAIT_NANOS = Duration.ofMillis(10).toNanos();
 
@@ -29,7 +29,7 @@ final class BatchPace {
     /// Whether to wait for more writes. The wait for the disk needs no timer, because each sync,
     /// commit and tick starts a turn.
     boolean isFilling(Raft raft) {
-        if (stages.appended.entryCount() == 0 || stages.inbox.bytes() >= Limits.BATCH_BYTES)
+        if (stages.appended.entryCount() == 0 || stages.inbox.bytes() >= NodeLimits.BATCH_BYTES)
             return false;
         long waitedNanos = loop.nanoTime() - appendedNanos;
         if (waitedNanos < DISK_WAIT_NANOS && awaitsDisk(raft)) return true;

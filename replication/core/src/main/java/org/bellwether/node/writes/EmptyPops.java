@@ -3,7 +3,7 @@ package org.bellwether.node.writes;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Result;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.request.RequestPart;

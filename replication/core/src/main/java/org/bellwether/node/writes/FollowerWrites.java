@@ -30,7 +30,7 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
         var leader = raft.leader();
         if (stages.inbox.isEmpty() || leader == null || !parts.transport().isLinked(leader)) return;
         if (parts.context().isUnderstoodBy(leader) && !awaitsEarlierWrites(raft.term()))
- forward(raft, leader);
+            forward(raft, leader);
     }
 
     /// Whether earlier writes may still return to the inbox. Later ones must not overtake them.
@@ -50,7 +50,7 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
                 continue;
             var refusal = refusalToForward(write.command);
             // `bell upgrade` must reach the leader itself, to learn which binary that runs.
- if (write.addressee.isSent() || write.command.change instanceof Command.Upgrade) {
+            if (write.addressee.isSent() || write.command.change instanceof Command.Upgrade) {
                 write.answer(new Outcome.NotLeader(raft.membership().find(leader)));
             } else if (refusal != null) {
                 write.answer(new Outcome.Refused(refusal));

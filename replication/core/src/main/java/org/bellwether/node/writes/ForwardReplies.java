@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.SequencedSet;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.transport.PeerMessage;

@@ -27,7 +27,7 @@ final class ForwardedWrites {
 
     private final Limits limits;
     private final Machine machine;
- private final WriteOrder order;
+    private final WriteOrder order;
     private final NodeContext context;
     private final ClientPresence clients;
     private final SentRequests sent;
@@ -40,7 +40,7 @@ final class ForwardedWrites {
     ForwardedWrites(WriteParts parts, Inbox inbox, ClientPresence clients) {
         this.limits = parts.limits();
         this.machine = parts.machine();
- this.inbox = inbox;
+        this.inbox = inbox;
         this.order = parts.order();
         this.sent = parts.sent();
         this.context = parts.context();
@@ -117,10 +117,10 @@ final class ForwardedWrites {
         boolean changesTables = writes.getFirst().command.change == null;
         var message = new Forward(sent.nextId(), Addressee.leaderOf(raft.term()), millis, ack,
                 commands,
- changesTables
+                changesTables
                         ? sent.oldestUnanswered()
                         : Forward.NO_RECEIPTS,
- changesTables ? callers : List.of(),
+                changesTables ? callers : List.of(),
                 machine.version() >= RulesVersion.V10 && changesTables
                         ? context.now().elapsedMillis() - absentNanos / 1_000_000
                         : Forward.UNSEEN);

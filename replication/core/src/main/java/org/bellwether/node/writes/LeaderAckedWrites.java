@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Predicate;
 import org.bellwether.api.Ack;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.NodeId;
 import org.bellwether.log.Recovered;
 import org.bellwether.node.context.EventLog;

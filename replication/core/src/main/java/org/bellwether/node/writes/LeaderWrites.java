@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.store.NodeLimits;
 import org.bellwether.api.Bytes;
 import org.bellwether.raft.Event;
 import org.bellwether.storage.Stamp;
@@ -7,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Command;
-import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
@@ -124,7 +124,7 @@ final class LeaderWrites implements WriteRole {
     public void dispatch(Raft raft) {
         // A leader with suspect data is about to hand over to another node.
         if (!context.tablesAreTrusted()) return;
-        // Below the floor, the leader appends only the marker that raises the version.
+        // Below the floor, changes wait like writes.
         if (!term.isUpgradeUrgent()) term.change(raft, stopScripts(inbox.takeChanges()));
         if (executor != null && executor.state().isBusy()) {
             executor.proceed();
@@ -137,7 +137,7 @@ final class LeaderWrites implements WriteRole {
         boolean hasRoom = context.logHasRoom() && storage.hasRoom();
         if (!hasRoom && parts.cluster().expectsSuccessor(raft)) return;
         if (!hasRoom) {
- new ReservedSpace(context).filter(inbox, write -> executor != null
+            new ReservedSpace(context).filter(inbox, write -> executor != null
                     && executor.space.jobs.mayConcern(write));
         }
         if (storage.isCongested()) {
@@ -146,7 +146,7 @@ final class LeaderWrites implements WriteRole {
             parts.onWorkerRefused().run();
             inbox.answerAll(STORAGE_FULL);
         } else if (term.acceptsWrites(raft) && !term.pausesForLearner() && !pace.isFilling(raft)
-                && stages.appended.work() < Limits.APPENDED_WORK_BYTES) {
+                && stages.appended.work() < NodeLimits.APPENDED_WORK_BYTES) {
             boolean onlyForwarded = parts.order().holdsBack(raft.term());
             if (executor().appendWrites(onlyForwarded)) pace.appended();
         }
@@ -176,9 +176,9 @@ final class LeaderWrites implements WriteRole {
 
     void onTick() {
         if (context.tablesAreTrusted() && !parts.machine().isBelowFloor()) {
- var housekeeping = executor().housekeeping;
- leases.endOverdue();
- housekeeping.onTick();
+            var housekeeping = executor().housekeeping;
+            leases.endOverdue();
+            housekeeping.onTick();
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.WriteCaller;
+import org.bellwether.store.WriteCaller;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;

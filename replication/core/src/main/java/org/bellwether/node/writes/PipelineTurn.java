@@ -3,7 +3,7 @@ package org.bellwether.node.writes;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.node.requests.PendingWrite;
 
 /// Moves a pipeline behind the other waiting writes once it has had its turn (ADR 4). Admission

@@ -1,18 +1,18 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import org.bellwether.api.Command;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Sequence;
 import org.bellwether.api.StoreRequest;
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.node.requests.PendingWrite;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// A sequence that follows another runs only if that one is complete and has changed something. Its
 /// entry and its receipt then come first in the log, so it can never run again behind this one.
 final class SequenceExecutor {
-    private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
+    private static final long TURN_NANOS = NodeLimits.TURN_CALL_TIME.toNanos();
     /// To forget a sequence is safe: the one behind it is sent again.
     private static final int COMPLETED_MAX = 4_096;
     private static final Result.Performed NOT_NEXT = new Result.Performed(List.of(), false, false,

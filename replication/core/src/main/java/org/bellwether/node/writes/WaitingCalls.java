@@ -1,6 +1,6 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.api.WaitingCall;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.node.requests.RequestId;
 

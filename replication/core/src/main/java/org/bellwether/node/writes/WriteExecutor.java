@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -7,7 +8,6 @@ import java.util.Deque;
 import java.util.function.Predicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /// its mutations are too *large* for an entry, they become a [PiecedEntry]. Later writes wait
 /// meanwhile, but heartbeats and reads go on. [ExecutorState] has the transitions.
 final class WriteExecutor implements Execution {
-    private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
+    private static final long TURN_NANOS = NodeLimits.TURN_CALL_TIME.toNanos();
     /// Decoding a larger command takes too long for the loop.
     static final int LOOP_COMMAND_BYTES_MAX = 2 * 1024 * 1024;
     private static final int TURN_PIECES_MAX = 4;

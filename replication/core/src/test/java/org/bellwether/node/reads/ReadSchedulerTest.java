@@ -1,5 +1,6 @@
 package org.bellwether.node.reads;
 
+import org.bellwether.store.NodeLimits;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,9 +20,9 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
-import org.bellwether.api.ReadCaller;
+import org.bellwether.store.ReadCaller;
 import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Many reads at once do not keep other tasks from the event loop.
 class ReadSchedulerTest {
     private static final Bytes KEY = Bytes.utf8("key");
-    private static final int VALUE_BYTES = Limits.TURN_READ_BYTES / 4;
+    private static final int VALUE_BYTES = NodeLimits.TURN_READ_BYTES / 4;
     private static final int READS = 100;
     private static final Outcome NO_ROOM = new Outcome.Overloaded(Outcome.Busy.FULL, "no room");
 
@@ -139,9 +140,9 @@ class ReadSchedulerTest {
     @ValueSource(strings = {"local", "linearizable"})
     void oneTurnAnswersALimitedNumberOfBytesInOrder(String freshness) throws Exception {
         var burst = answered(new ReadBurst(READS), new Read.Get(KEY), consistency(freshness));
-        assertTrue(burst.turnBytesMax < Limits.TURN_READ_BYTES + VALUE_BYTES,
+        assertTrue(burst.turnBytesMax < NodeLimits.TURN_READ_BYTES + VALUE_BYTES,
                 burst.turnBytesMax + " bytes in one turn");
-        assertTrue(burst.turnBytesMax >= Limits.TURN_READ_BYTES / 2,
+        assertTrue(burst.turnBytesMax >= NodeLimits.TURN_READ_BYTES / 2,
                 "a turn must not answer too few reads");
         assertEquals(IntStream.range(0, READS).boxed().toList(), burst.answered);
         for (var outcome : burst.outcomes)
@@ -151,7 +152,7 @@ class ReadSchedulerTest {
     @Test
     void smallReadsNeverWait() throws Exception {
         var waited = new CompletableFuture<Boolean>();
-        var left = new int[]{2 * Limits.TURN_READ_BYTES / Limits.TURN_READ_BYTES_MIN};
+        var left = new int[]{2 * NodeLimits.TURN_READ_BYTES / NodeLimits.TURN_READ_BYTES_MIN};
         node.loop.execute(new Runnable() {
             @Override
             public void run() {
@@ -179,7 +180,7 @@ class ReadSchedulerTest {
             turns[0] = burst.answered.size();
         });
         burst.await();
-        assertTrue(turns[0] <= Limits.TURN_READ_BYTES / VALUE_BYTES, turns[0] + " in one turn");
+        assertTrue(turns[0] <= NodeLimits.TURN_READ_BYTES / VALUE_BYTES, turns[0] + " in one turn");
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package org.bellwether.node.scans;
 
+import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -15,8 +16,7 @@ import java.util.UUID;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
-import org.bellwether.api.Limits;
-import org.bellwether.api.Listing;
+import org.bellwether.store.Listing;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -138,14 +138,14 @@ class ListingsTest {
     @Test
     void newListingReplacesTheLeastRecentlyUsed_butNoneThatIsBeingRead() {
         var all = new ArrayList<Listing>();
-        for (int i = 0; i < Limits.LISTINGS_MAX; i++)
+        for (int i = 0; i < NodeLimits.LISTINGS_MAX; i++)
             all.add(open());
         read(all.getFirst(), Bytes.EMPTY);
         runBackground();
         all.add(open());
         assertTrue(all.getFirst().isOpen(), "it was used last");
         assertFalse(all.get(1).isOpen());
-        assertEquals(Limits.LISTINGS_MAX, all.stream().filter(Listing::isOpen).count());
+        assertEquals(NodeLimits.LISTINGS_MAX, all.stream().filter(Listing::isOpen).count());
         for (var each : all)
             read(each, Bytes.EMPTY);
         assertNull(listings.begin(Bytes.EMPTY));

@@ -36,7 +36,7 @@ class FloorTest {
         try (var cluster = LocalCluster.belowFloor(folder, 3, version)) {
             var alone = cluster.start(cluster.founders().get(0));
             assertTrue(String.valueOf(alone.view().notReady())
-                    .contains("the cluster has version " + version), alone.view()::toString);
+                    .contains("has cluster version " + version), alone.view()::toString);
             assertInstanceOf(Outcome.Overloaded.class,
                     alone.store.write(new Command.Put(OLD_KEY, Bytes.EMPTY), TIMEOUT).join());
             assertInstanceOf(Outcome.Overloaded.class,

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Outcome;
@@ -259,7 +259,8 @@ public class MachineUpgradeTest {
 
     private static UpgradeAnnouncement announcement(RunningNode node) {
         return CompletableFuture.supplyAsync(
-                () -> Objects.requireNonNull(UpgradeAnnouncement.in(node.machine)), node.loop).join();
+                () -> Objects.requireNonNull(UpgradeAnnouncement.in(node.machine)), node.loop)
+                .join();
     }
 
     @Test
@@ -287,7 +288,8 @@ public class MachineUpgradeTest {
             var valid = announcement(cluster.leader());
             var due = new UpgradeAnnouncement(valid.version(), valid.term() - 2, 1);
             assertInstanceOf(Outcome.Applied.class, cluster.leader().store
-                    .write(new NoteEdit(UpgradeAnnouncement.NOTE, valid.text(), due.text()), TIMEOUT)
+                    .write(new NoteEdit(UpgradeAnnouncement.NOTE, valid.text(), due.text()),
+                            TIMEOUT)
                     .join());
 
             awaitNodesWithFinalizationTime(cluster, 1);

@@ -29,8 +29,8 @@ class InboxTest {
     void repeatedWritesReturnToTheirPlaces_inWhateverOrderTheyComeBack() {
         var inbox = new Inbox(Limits.DEFAULT, new InvariantChecks(true, Assertions::fail));
         var own = Addressee.Unsent.UNSENT;
- var writes = List.of(write(own), write(own), write(own), write(Addressee.leaderOf(1)),
- write(own));
+        var writes = List.of(write(own), write(own), write(own), write(Addressee.leaderOf(1)),
+                write(own));
         writes.forEach(inbox::add);
         assertEquals(writes.subList(0, 4), inbox.take(4, Long.MAX_VALUE));
         inbox.repeat(writes.get(2));

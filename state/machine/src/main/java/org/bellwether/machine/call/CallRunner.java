@@ -1,5 +1,6 @@
 package org.bellwether.machine.call;
 
+import org.bellwether.store.NodeLimits;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -41,7 +42,7 @@ public final class CallRunner {
     private final long stepsMax;
     private final int replyBytesMax;
     private final TurnBudget budget;
-    private long blockBytesMax = Limits.CHANGED_BLOCK_BYTES_MAX;
+    private long blockBytesMax = NodeLimits.CHANGED_BLOCK_BYTES_MAX;
     private @Nullable Journal journal;
     private @Nullable TakeListener takes;
     private long steps;
@@ -49,7 +50,7 @@ public final class CallRunner {
 
     /// Creates a runner for entries, and for reads on the event loop.
     public CallRunner(CallTable table, Limits limits, TurnBudget budget) {
-        this(table, limits, Limits.CALL_STEPS_MAX, Limits.ANSWER_BYTES_MAX, budget);
+        this(table, limits, NodeLimits.CALL_STEPS_MAX, Limits.ANSWER_BYTES_MAX, budget);
     }
 
     public CallRunner(CallTable table, Limits limits, long stepsMax, int replyBytesMax,
@@ -193,7 +194,8 @@ public final class CallRunner {
     }
 
     private Work workFor(int arguments) {
-        return new Work(stepsMax + (long) Limits.ARGUMENT_STEPS * arguments, heldBytesMax, budget);
+        return new Work(stepsMax + (long) NodeLimits.ARGUMENT_STEPS * arguments, heldBytesMax,
+                budget);
     }
 
     /// Like [#run]. Only a task that has changed rows leaves mutations.

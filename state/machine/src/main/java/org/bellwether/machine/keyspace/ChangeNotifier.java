@@ -8,7 +8,7 @@ import org.bellwether.api.KeyChange;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Messages;
+import org.bellwether.store.Messages;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.rows.CollectionRow;

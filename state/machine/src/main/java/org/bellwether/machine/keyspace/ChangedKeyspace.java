@@ -1,5 +1,6 @@
 package org.bellwether.machine.keyspace;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -510,7 +511,7 @@ public final class ChangedKeyspace implements Keyspace {
         var catalog = catalog();
         long bytes = history.bytes();
         for (int i = 0; i < rowKeys.size(); i++) {
-            if (bytes > 2 * Limits.ENTRY_WORK_BYTES) return rowKeys.subList(0, i);
+            if (bytes > 2 * NodeLimits.ENTRY_WORK_BYTES) return rowKeys.subList(0, i);
             var rowKey = rowKeys.get(i);
             var row = catalog.databaseOf(rowKey) == 0
                     && catalog.histories.records(catalog.keyOf(rowKey)) ? rows.get(rowKey) : null;

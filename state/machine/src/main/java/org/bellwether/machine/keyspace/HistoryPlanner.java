@@ -1,7 +1,7 @@
 package org.bellwether.machine.keyspace;
 
 import org.bellwether.api.Bytes;
-import org.bellwether.api.HistoryState;
+import org.bellwether.store.HistoryState;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Setting;

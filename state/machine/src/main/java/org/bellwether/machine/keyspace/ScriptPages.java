@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.Versioned;

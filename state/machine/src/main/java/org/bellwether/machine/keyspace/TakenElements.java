@@ -10,7 +10,7 @@ import org.bellwether.machine.rows.ValueType;
 /// @param deadline of the queue
 /// @param elements in the order of their removal. A member of a sorted set follows its score
 public record TakenElements(Location key, long deadline, Origin origin, List<byte[]> elements) {
-    /// Counts for each element towards [Limits#KEPT_POP_BYTES_MAX].
+    /// Counts for each element towards [NodeLimits#KEPT_POP_BYTES_MAX].
     public static final int OVERHEAD_BYTES = 32;
 
     /// The place to which elements return.

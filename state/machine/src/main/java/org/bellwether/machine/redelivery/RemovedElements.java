@@ -1,5 +1,6 @@
 package org.bellwether.machine.redelivery;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.keyspace.TakenElements.Origin;
 import org.bellwether.machine.rows.Location;
@@ -16,7 +16,7 @@ import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.TreeCursor;
 import org.bellwether.machine.tree.Work;
 
-/// Copies of the elements that one write removes from queues, up to [Limits#KEPT_POP_BYTES_MAX].
+/// Copies of the elements that one write removes from queues, up to [NodeLimits#KEPT_POP_BYTES_MAX].
 final class RemovedElements {
     private static final int ELEMENT_STEPS = 10;
 
@@ -36,7 +36,7 @@ final class RemovedElements {
     }
 
     boolean hasOverflowed() {
-        return bytes > Limits.KEPT_POP_BYTES_MAX;
+        return bytes > NodeLimits.KEPT_POP_BYTES_MAX;
     }
 
     /// Copies the elements from `from` to `to`, exclusive.

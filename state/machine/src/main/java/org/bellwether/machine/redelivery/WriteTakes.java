@@ -1,5 +1,6 @@
 package org.bellwether.machine.redelivery;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,7 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.StoreCall;
@@ -303,7 +303,7 @@ public final class WriteTakes implements TakeListener {
             queue.jobs.reportTo(signs, fate, queue.isScheduleRead);
         });
         queues.clear();
-        return hasKept ? (int) Math.min(removed.bytes(), Limits.KEPT_POP_BYTES_MAX) : 0;
+        return hasKept ? (int) Math.min(removed.bytes(), NodeLimits.KEPT_POP_BYTES_MAX) : 0;
     }
 
     /// Like [RemovedElements#retainShown]. A queue that is left without a copy is another change.

@@ -1,8 +1,8 @@
 package org.bellwether.machine.rows;
 
+import org.bellwether.store.NodeLimits;
 import java.util.Arrays;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.fields.FieldReader;
@@ -21,12 +21,13 @@ public record KeptTotals(long pops, long bytes, long lastSerial, long filter) {
     public static long bytesMax(Settings settings) {
         long maxmemory = settings.number(Setting.MAXMEMORY);
         return maxmemory == 0
-                ? Limits.KEPT_BYTES_MAX
-                : Math.clamp(maxmemory / 4, Limits.KEPT_POP_BYTES_MAX, Limits.KEPT_BYTES_MAX);
+                ? NodeLimits.KEPT_BYTES_MAX
+                : Math.clamp(maxmemory / 4, NodeLimits.KEPT_POP_BYTES_MAX,
+                        NodeLimits.KEPT_BYTES_MAX);
     }
 
     public boolean hasRoom(Settings settings) {
-        return bytes < Limits.KEPT_POP_BYTES_MAX || bytes < bytesMax(settings);
+        return bytes < NodeLimits.KEPT_POP_BYTES_MAX || bytes < bytesMax(settings);
     }
 
     public static KeptTotals read(FieldReader in) {

@@ -2,7 +2,7 @@ package org.bellwether.machine.views;
 
 import java.util.function.ToLongFunction;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyStatistics.KeySize;
+import org.bellwether.store.KeyStatistics.KeySize;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.Catalog;

@@ -23,7 +23,6 @@ import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
-import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
@@ -223,19 +222,5 @@ public final class BitmapCommands {
             call.keys().announce(target, StagedDatabase.GENERIC_EVENT, "del");
         }
         call.reply().integer(result.length);
-    }
-
-    private static boolean isWrittenType(Arguments arguments, int at) {
-        var word = arguments.raw(at);
-        return word.length > 1 && (word[0] == 'i' || word[0] == 'u') && word[1] <= '9'
-                && !arguments.is(at - 1, "get");
-    }
-
-    /// Returns 0 if the text does not begin with a digit; the command then fails.
-    private static long leadingNumber(byte[] text, int from) {
-        long number = 0;
-        for (int at = from; at < text.length && text[at] >= '0' && text[at] <= '9'; at++)
-            number = Math.min(10 * number + text[at] - '0', 1L << Integer.SIZE);
-        return number;
     }
 }

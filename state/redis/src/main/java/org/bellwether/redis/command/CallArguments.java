@@ -21,11 +21,4 @@ record CallArguments(String name, List<Bytes> allBytes) implements Arguments {
     public byte[] raw(int index) {
         return bytes(index).array();
     }
-
-    long bytesAfterName() {
-        long bytes = 0;
-        for (var argument : allBytes)
-            bytes += argument.length();
-        return bytes;
-    }
 }

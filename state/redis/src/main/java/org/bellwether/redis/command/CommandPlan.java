@@ -4,7 +4,6 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Read;
 import org.bellwether.api.Step;
 import org.bellwether.redis.toolkit.Arguments;
-import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormat;
 
 /// A command translated for the store, and the format of its reply. The step runs by itself, as a part of the
@@ -29,7 +28,7 @@ public record CommandPlan(Step step, ReplyFormat format) {
         }
     }
 
-    /// Database 0 gets no wrapper, because the rules of the first release have none.
+    /// Database 0 gets no wrapper, which saves an object for each request.
     public static Read.Plain inDatabase(int database, Read.Plain read) {
         return database == 0 ? read : new Read.InDatabase(database, read);
     }

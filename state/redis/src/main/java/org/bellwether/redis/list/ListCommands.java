@@ -39,7 +39,7 @@ public final class ListCommands {
                         .key(RW, ACCESS, DELETE).key(2, RW, INSERT)
                         .waits(WaitForm.MOVE, ValueType.LIST)
                         .handledBy(call -> ListPops.blockingMove(call, ListEnd.parse(call, 3),
-                                        ListEnd.parse(call, 4)))
+                                ListEnd.parse(call, 4)))
                         .since("6.2.0", "Like LMOVE, but waits for an element."),
                 LIST.command("blmpop", -5, WRITE, BLOCKING)
                         .inQueues(QueueRole.LIST_POP)
@@ -65,7 +65,8 @@ public final class ListCommands {
                 LIST.command("brpoplpush", 4, WRITE, DENYOOM, BLOCKING)
                         .inQueues(QueueRole.LIST_MOVE)
                         .key(RW, ACCESS, DELETE).key(2, RW, INSERT)
-                        .deprecated("6.2.0", "`BLMOVE` with the `RIGHT` and `LEFT` arguments").waits(WaitForm.MOVE, ValueType.LIST)
+                        .deprecated("6.2.0", "`BLMOVE` with the `RIGHT` and `LEFT` arguments")
+                        .waits(WaitForm.MOVE, ValueType.LIST)
                         .handledBy(call -> ListPops.blockingMove(call, RIGHT, LEFT))
                         .since("2.2.0", "Like RPOPLPUSH, but waits for an element."),
                 LIST.command("lindex", 3, READONLY).key(RO, ACCESS)
@@ -85,7 +86,7 @@ public final class ListCommands {
                         .inQueues(QueueRole.LIST_MOVE)
                         .key(2, RW, INSERT)
                         .handledBy(call -> ListPops.move(call, ListEnd.parse(call, 3),
-                                        ListEnd.parse(call, 4)))
+                                ListEnd.parse(call, 4)))
                         .since("6.2.0",
                                 "Moves an element from an end of one list to an end of another."),
                 LIST.command("lmpop", -4, WRITE).countedKeys(1, RW, ACCESS, DELETE)

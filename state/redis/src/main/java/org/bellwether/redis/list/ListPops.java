@@ -1,8 +1,8 @@
 package org.bellwether.redis.list;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.tree.Tree;
@@ -80,7 +80,7 @@ final class ListPops {
             kept.add(element);
             keptBytes += TakenElements.OVERHEAD_BYTES + element.length;
             // A single write must be able to return them.
-            if (i > 0 && keptBytes > Limits.KEPT_POP_BYTES_MAX) kept = null;
+            if (i > 0 && keptBytes > NodeLimits.KEPT_POP_BYTES_MAX) kept = null;
         }
         if (kept != null) call.keepPop(key, end == ListEnd.LEFT, kept);
         end.remove(list, count);

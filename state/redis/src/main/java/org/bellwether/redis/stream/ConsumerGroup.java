@@ -245,7 +245,8 @@ final class ConsumerGroup {
     }
 
     Element element(Consumer consumer) {
-        boolean hasOwnTime = !stream.isReplayOfVersion4() && consumer.activeMillis != consumer.seenMillis;
+        boolean hasOwnTime = !stream.isReplayOfVersion4()
+                && consumer.activeMillis != consumer.seenMillis;
         var value = ByteBuffer.allocate((hasOwnTime ? 3 : 2) * Long.BYTES).putLong(consumer.number)
                 .putLong(consumer.seenMillis);
         if (hasOwnTime) value.putLong(consumer.activeMillis);

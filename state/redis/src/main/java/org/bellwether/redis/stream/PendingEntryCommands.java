@@ -39,7 +39,8 @@ public final class PendingEntryCommands {
                         .keyUse((_, flagged) -> KeyUse.updating(flagged.written()))
                         .handledBy(Claiming::xclaim)
                         .since("5.0.0", "Gives a consumer the pending entries with these IDs."),
-                STREAM.command("xnack", -7, WRITE, FAST).key(RW, UPDATE).linearIn("IDs given").handledBy(PendingEntryCommands::xnack)
+                STREAM.command("xnack", -7, WRITE, FAST).key(RW, UPDATE).linearIn("IDs given")
+                        .handledBy(PendingEntryCommands::xnack)
                         .since("8.8.0",
                                 "Gives pending entries back, so that any consumer can claim them."),
                 STREAM.command("xpending", -3, READONLY).key(RO, ACCESS)

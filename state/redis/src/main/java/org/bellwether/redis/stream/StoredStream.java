@@ -188,7 +188,8 @@ final class StoredStream {
     long addedThrough(StreamId id) {
         if (entriesAdded() == 0) return 0;
         if (id.isAfter(lastId())) return UNKNOWN;
-        if (!isReplayOfVersion4() && length() > 0 && !id.equals(StreamId.MIN) && maxDeletedId().isAfter(id))
+        if (!isReplayOfVersion4() && length() > 0 && !id.equals(StreamId.MIN)
+                && maxDeletedId().isAfter(id))
             return UNKNOWN;
         if (length() == 0 || id.equals(lastId())) return entriesAdded();
         var first = firstEntryId();

@@ -1,5 +1,6 @@
 package org.bellwether.redis.stream;
 
+import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -54,7 +55,7 @@ final class StreamReading {
     /// Whether a write should deliver no further entry. `COUNT` is only a maximum, and a consumer that was refused for its
     /// long backlog could never reduce it.
     static boolean hasDeliveredEnough(Invocation call) {
-        return call.work().steps() > Limits.CALL_STEPS_MAX / 10
+        return call.work().steps() > NodeLimits.CALL_STEPS_MAX / 10
                 || call.reply().pendingBytes() > Limits.ANSWER_BYTES_MAX / 2;
     }
 

@@ -1,7 +1,7 @@
 package org.bellwether.redis.string;
 
+import org.bellwether.store.NodeLimits;
 import java.util.BitSet;
-import org.bellwether.api.Limits;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.machine.tree.WorkLimitException;
@@ -81,8 +81,8 @@ final class CommonSubsequence {
         long steps = (first.length + 1L) * (second.length + 1L) / CELLS_PER_STEP;
         call.work().add(steps);
         // Nothing interrupts the comparison, so it has a limit also where steps have none.
-        if (steps > Limits.LONG_READ_STEPS_MAX)
-            throw new WorkLimitException("command", steps, Limits.LONG_READ_STEPS_MAX, "steps");
+        if (steps > NodeLimits.LONG_READ_STEPS_MAX)
+            throw new WorkLimitException("command", steps, NodeLimits.LONG_READ_STEPS_MAX, "steps");
         call.work().hold(1, (long) first.length * second.length / Byte.SIZE);
         var table = new CommonSubsequence(first, second);
         if (wantsMatches) {

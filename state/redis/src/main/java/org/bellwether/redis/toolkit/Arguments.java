@@ -1,5 +1,6 @@
 package org.bellwether.redis.toolkit;
 
+import org.bellwether.store.NodeLimits;
 import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.machine.number.Integers;
 
 /// The arguments of a command. As in Redis, index 0 is the command's name, so arities and key
@@ -70,9 +70,9 @@ public interface Arguments {
     /// @param what describes the name in the error
     default String printableName(int index, String what) {
         int length = raw(index).length;
-        if (length > Limits.RESP_NAME_BYTES_MAX) {
+        if (length > NodeLimits.RESP_NAME_BYTES_MAX) {
             throw new CommandError("ERR name of " + length + " bytes is over the limit of "
-                    + Limits.RESP_NAME_BYTES_MAX);
+                    + NodeLimits.RESP_NAME_BYTES_MAX);
         }
         for (byte b : raw(index)) {
             if (b < '!' || b > '~') {
