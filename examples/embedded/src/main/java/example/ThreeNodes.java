@@ -13,10 +13,10 @@ final class ThreeNodes {
     private static final Bytes VISITS = Bytes.utf8("visits");
 
     public static void main(String[] arguments) throws Exception {
-        Path folder = Files.createTempDirectory("three-nodes");
-        var config1 = NodeConfig.in(folder.resolve("n1")).listen("127.0.0.1:17501");
-        var config2 = NodeConfig.in(folder.resolve("n2")).listen("127.0.0.1:17502");
-        var config3 = NodeConfig.in(folder.resolve("n3")).listen("127.0.0.1:17503");
+        Path directory = Files.createTempDirectory("three-nodes");
+        var config1 = NodeConfig.in(directory.resolve("n1")).listen("127.0.0.1:17501");
+        var config2 = NodeConfig.in(directory.resolve("n2")).listen("127.0.0.1:17502");
+        var config3 = NodeConfig.in(directory.resolve("n3")).listen("127.0.0.1:17503");
 
         try (var n1 = EmbeddedNode.create(config1);
                 var n2 = EmbeddedNode.join(config2, n1.client());

@@ -1,6 +1,6 @@
 package org.bellwether.api;
 
-/// Another process runs as this node, from a copy of its data folder. This process must stop: the others cannot tell
+/// Another process runs as this node, from a copy of its data directory. This process must stop: the others cannot tell
 /// the two apart, and neither knows what the other has acknowledged.
 public final class DuplicateNodeException extends Exception {
     private static final long serialVersionUID = 1L;

@@ -3,7 +3,7 @@ package org.bellwether.api;
 import java.util.UUID;
 
 /// The permanent identity of a node. It is unique and sortable by its creation time (UUID version 7, RFC 9562). If a
-/// node's data folder is deleted, the node gets a new ID.
+/// node's data directory is deleted, the node gets a new ID.
 public record NodeId(UUID uuid) implements Comparable<NodeId> {
     /// Parses the result of [#toString].
     public static NodeId parse(String text) {

@@ -36,7 +36,7 @@ public record RangeRead(KeyRange range, @Nullable Revision at, int limit, Shows 
         COUNT
     }
 
-    /// Returns keys as folders do: all that are equal up to a separator are one group.
+    /// Returns keys as directories do: all that are equal up to a separator are one group.
     ///
     /// @param offset in each key, from which the separator is looked for
     public record Grouping(int offset, Bytes separator) {}

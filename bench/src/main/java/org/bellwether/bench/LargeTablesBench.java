@@ -22,7 +22,7 @@ import org.bellwether.storage.rocksdb.RocksConfig;
 import org.bellwether.storage.rocksdb.RocksStorage;
 
 /// Measures reads and writes of random keys in large tables on RocksDB, as a node does them: in batches, each key read
-/// before it is written. The folder is filled once and used again.
+/// before it is written. The directory is filled once and used again.
 public final class LargeTablesBench {
     private static final int VALUE_BYTES = 128;
     private static final int BATCH = 16;
@@ -63,10 +63,10 @@ public final class LargeTablesBench {
             }
         }
         var bench = new LargeTablesBench(keys, keyBytes, seconds * SECOND);
-        var folder = dir.resolve(keys + "-" + keyBytes);
+        var directory = dir.resolve(keys + "-" + keyBytes);
         long begun = System.nanoTime();
-        boolean fill = !Files.exists(folder);
-        try (var storage = RocksStorage.open(folder, rocks)) {
+        boolean fill = !Files.exists(directory);
+        try (var storage = RocksStorage.open(directory, rocks)) {
             if (fill) bench.fill(storage);
             System.out.printf(Locale.ROOT, "%s %d ms, %d keys%n", fill ? "filled in" : "opened in",
                     (System.nanoTime() - begun) / MILLI, storage.metadata().keys());

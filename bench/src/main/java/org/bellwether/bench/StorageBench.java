@@ -68,11 +68,11 @@ public final class StorageBench {
     }
 
     private void run(String name, @Nullable RocksConfig rocks) throws IOException {
-        var folder = dir.resolve("tables");
-        delete(folder);
+        var directory = dir.resolve("tables");
+        delete(directory);
         System.gc();
         var row = new StringBuilder("| ").append(name);
-        try (var storage = open(folder, rocks)) {
+        try (var storage = open(directory, rocks)) {
             var random = new SplittableRandom(1);
             // Visits every key once in a scattered order: the stride and the number of keys have no common factor.
             write(row, storage, i -> (int) (i * 7_368_787L % keys));
@@ -90,9 +90,9 @@ public final class StorageBench {
             }));
         }
         if (rocks != null) {
-            column(row, bytes(folder) >> 20);
+            column(row, bytes(directory) >> 20);
             long begun = System.nanoTime();
-            try (var storage = open(folder, rocks)) {
+            try (var storage = open(directory, rocks)) {
                 if (storage.metadata().keys() != keys)
                     throw new IllegalStateException("it has " + storage.metadata().checksum());
                 storage.get(key(1));
@@ -101,11 +101,11 @@ public final class StorageBench {
             }
         }
         System.out.println(row.append(" |"));
-        delete(folder);
+        delete(directory);
     }
 
-    private static Storage open(Path folder, @Nullable RocksConfig rocks) {
-        return rocks == null ? new MemoryStorage() : RocksStorage.open(folder, rocks);
+    private static Storage open(Path directory, @Nullable RocksConfig rocks) {
+        return rocks == null ? new MemoryStorage() : RocksStorage.open(directory, rocks);
     }
 
     private static Bytes key(int number) {
@@ -191,9 +191,9 @@ public final class StorageBench {
         row.append(" | ").append(number);
     }
 
-    private static long bytes(Path folder) throws IOException {
+    private static long bytes(Path directory) throws IOException {
         long bytes = 0;
-        try (var files = Files.walk(folder)) {
+        try (var files = Files.walk(directory)) {
             for (var file : files.filter(Files::isRegularFile)
                     .filter(file -> !file.toString().endsWith(".so")).toList())
                 bytes += Files.size(file);
@@ -201,9 +201,9 @@ public final class StorageBench {
         return bytes;
     }
 
-    private static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) return;
-        try (var files = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        if (!Files.exists(directory)) return;
+        try (var files = Files.walk(directory)) {
             for (var file : files.sorted(Comparator.reverseOrder()).toList())
                 Files.delete(file);
         }

@@ -21,7 +21,7 @@ public sealed interface EmbeddedNode extends AutoCloseable permits RunningNode {
     /// member of this name at its address, the node joins that cluster if it can, and otherwise does not start.
     ///
     /// @return the running node
-    /// @throws NodeStartException if the folder holds a node already, or the node cannot start
+    /// @throws NodeStartException if the directory holds a node already, or the node cannot start
     static EmbeddedNode create(NodeConfig config) throws NodeStartException {
         return EmbeddedStart.run(config, Mode.NEW, List.of(), null);
     }
@@ -31,7 +31,7 @@ public sealed interface EmbeddedNode extends AutoCloseable permits RunningNode {
     ///
     /// @param member a client of any node of that cluster
     /// @return the running node, which may still be copying data; [Consistency#LOCAL] reads can see old data until then
-    /// @throws NodeStartException if the folder holds a node already, the cluster refuses the node, or it cannot start
+    /// @throws NodeStartException if the directory holds a node already, the cluster refuses the node, or it cannot start
     static EmbeddedNode join(NodeConfig config, KeyValueClient member) throws NodeStartException {
         return EmbeddedStart.run(config, Mode.JOIN, List.of(),
                 Objects.requireNonNull(member, "member"));
@@ -47,19 +47,19 @@ public sealed interface EmbeddedNode extends AutoCloseable permits RunningNode {
         return EmbeddedStart.run(config, Mode.JOIN, List.of(Address.parse(http)), null);
     }
 
-    /// Starts the node that the folder holds. If its log is corrupt, it sets its data aside and joins as a new node,
+    /// Starts the node that the directory holds. If its log is corrupt, it sets its data aside and joins as a new node,
     /// provided that the other nodes have a quorum and HTTP ports.
     ///
     /// @return the running node
-    /// @throws NodeStartException if the folder holds no node, or the node cannot start. A lost folder does not become a
+    /// @throws NodeStartException if the directory holds no node, or the node cannot start. A lost directory does not become a
     ///                            new cluster
     static EmbeddedNode start(NodeConfig config) throws NodeStartException {
         return EmbeddedStart.run(config, Mode.RESUME, List.of(), null);
     }
 
-    /// Whether the folder holds a node, which [#start] can start.
+    /// Whether the directory holds a node, which [#start] can start.
     ///
-    /// @throws NodeStartException if the folder cannot be read, or another process or node uses it
+    /// @throws NodeStartException if the directory cannot be read, or another process or node uses it
     static boolean exists(NodeConfig config) throws NodeStartException {
         return EmbeddedStart.exists(config);
     }
@@ -85,7 +85,7 @@ public sealed interface EmbeddedNode extends AutoCloseable permits RunningNode {
     /// example because of a broken disk, or with a [RemovedException] if it was removed from the cluster.
     CompletableFuture<Void> stopped();
 
-    /// Hands over leadership, answers pending requests, and frees threads, ports and the folder. This usually takes less
+    /// Hands over leadership, answers pending requests, and frees threads, ports and the directory. This usually takes less
     /// than a second. Writes that are not answered in time end as unknown. Closing twice is harmless.
     @Override
     void close();

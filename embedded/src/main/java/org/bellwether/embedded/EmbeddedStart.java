@@ -18,8 +18,8 @@ import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.AccessFiles;
-import org.bellwether.server.folder.NodeFolder;
+import org.bellwether.server.directory.AccessFiles;
+import org.bellwether.server.directory.NodeDirectory;
 import org.bellwether.server.start.Directory;
 import org.bellwether.server.start.NodeCalls;
 import org.bellwether.server.start.NodeStart;
@@ -29,7 +29,7 @@ import org.bellwether.server.start.Proof;
 import org.bellwether.server.start.StartOptions;
 import org.bellwether.server.start.StartStep;
 import org.jspecify.annotations.Nullable;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.Bootstrap;
 import org.bellwether.server.start.Answer;
 import org.bellwether.api.Command;
 import org.bellwether.server.start.StartOptions.Mode;
@@ -54,7 +54,7 @@ final class EmbeddedStart implements Performer<RunningNode>, AutoCloseable {
         var proof = mode == Mode.JOIN && config.token() != null
                 ? Proof.TOKEN
                 : isSecure ? Proof.MISSING : Proof.NONE;
-        this.options = new StartOptions(config.folder(), mode, config.name(), contacts,
+        this.options = new StartOptions(config.directory(), mode, config.name(), contacts,
                 StartOptions.Place.UNLISTED, proof, false, false);
     }
 
@@ -62,7 +62,7 @@ final class EmbeddedStart implements Performer<RunningNode>, AutoCloseable {
     static RunningNode run(NodeConfig config, Mode mode, List<Address> contacts,
             @Nullable KeyValueClient member) throws NodeStartException {
         if (mode != Mode.RESUME && exists(config))
-            throw new NodeStartException(config.folder() + " holds a node already; start it");
+            throw new NodeStartException(config.directory() + " holds a node already; start it");
         try (var start = new EmbeddedStart(config, mode, contacts, member)) {
             return NodeStart.run(start.options, start);
         } catch (StartException refused) {
@@ -72,7 +72,7 @@ final class EmbeddedStart implements Performer<RunningNode>, AutoCloseable {
 
     static boolean exists(NodeConfig config) throws NodeStartException {
         try {
-            return Bootstrap.isNode(config.folder());
+            return Bootstrap.isNode(config.directory());
         } catch (StartException refused) {
             throw failure(refused);
         }
@@ -101,7 +101,7 @@ final class EmbeddedStart implements Performer<RunningNode>, AutoCloseable {
     @Override
     public void onDirectory(Directory directory) throws StartException {
         if (directory instanceof Directory.Empty && options.mode() == Mode.RESUME) {
-            throw new StartException("there is no node in " + config.folder()
+            throw new StartException("there is no node in " + config.directory()
                     + ". If it was lost, remove the node from its cluster, and join as a new one");
         }
     }
@@ -116,7 +116,7 @@ final class EmbeddedStart implements Performer<RunningNode>, AutoCloseable {
         if (proof == Proof.TOKEN && token != null)
             return new HttpCalls(ClientTls.recognising(token.fingerprint()), token.authorization());
         try {
-            var own = proof == Proof.OWN ? AccessFiles.read(config.folder()) : null;
+            var own = proof == Proof.OWN ? AccessFiles.read(config.directory()) : null;
             if (own != null)
                 return new HttpCalls(ClientTls.trusting(own.authorities()), own.authorization());
         } catch (IOException | IllegalArgumentException corrupt) {
@@ -171,8 +171,8 @@ final class EmbeddedStart implements Performer<RunningNode>, AutoCloseable {
     }
 
     @Override
-    public RunningNode resume(NodeFolder folder, ServerConfig settings) throws StartException {
-        return new RunningNode(folder, settings);
+    public RunningNode resume(NodeDirectory dir, ServerConfig settings) throws StartException {
+        return new RunningNode(dir, settings);
     }
 
     @Override

@@ -17,7 +17,7 @@ public final class NodeConfig {
     /// Port 0 stands for a node without a port for HTTP clients.
     private static final Address NO_HTTP = new Address("127.0.0.1", 0);
 
-    private final Path folder;
+    private final Path directory;
     private String name = "";
     private @Nullable Address listen;
     private @Nullable Address http;
@@ -27,17 +27,17 @@ public final class NodeConfig {
     private @Nullable JoinToken token;
     private long tableMemory = MemoryBudget.EMBEDDED_TABLES_BYTES;
 
-    private NodeConfig(Path folder) {
-        this.folder = Objects.requireNonNull(folder, "folder");
+    private NodeConfig(Path directory) {
+        this.directory = Objects.requireNonNull(directory, "folder");
     }
 
-    /// Returns the default settings for a node that keeps its data in this folder. The folder is created if it is missing.
-    public static NodeConfig in(Path folder) {
-        return new NodeConfig(folder);
+    /// Returns the default settings for a node that keeps its data in this directory. The directory is created if it is missing.
+    public static NodeConfig in(Path directory) {
+        return new NodeConfig(directory);
     }
 
     private NodeConfig copy() {
-        var copy = new NodeConfig(folder);
+        var copy = new NodeConfig(directory);
         copy.name = name;
         copy.listen = listen;
         copy.http = http;
@@ -146,8 +146,8 @@ public final class NodeConfig {
         }
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
     @Nullable
@@ -166,7 +166,7 @@ public final class NodeConfig {
 
     /// @param isNew whether the node needs an address, because it has none from an earlier start
     ServerConfig forServer(boolean isNew) {
-        var config = new ServerConfig(folder, http == null ? NO_HTTP : http,
+        var config = new ServerConfig(directory, http == null ? NO_HTTP : http,
                 listen == null && isNew ? DEFAULT_LISTEN : listen, insecure)
                 .withMemory(MemoryBudget.embedded(tableMemory));
         return resp == null

@@ -1,6 +1,6 @@
 package org.bellwether.embedded;
 
-import org.bellwether.server.folder.NodeFolder;
+import org.bellwether.server.directory.NodeDirectory;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -25,8 +25,8 @@ final class RunningNode implements EmbeddedNode {
     private final CompletableFuture<Throwable> halted = new CompletableFuture<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-    RunningNode(NodeFolder folder, ServerConfig config) throws StartException {
-        server = Server.start(folder, config, halted::complete, _ -> {});
+    RunningNode(NodeDirectory directory, ServerConfig config) throws StartException {
+        server = Server.start(directory, config, halted::complete, _ -> {});
         client = server.client(CALLBACKS);
         // The event loop reports the failure, and cannot close itself.
         var _ = halted

@@ -1,6 +1,6 @@
 package org.bellwether.embedded;
 
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -34,7 +34,7 @@ import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.User;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.frontend.tls.InitialSecurity;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.Bootstrap;
 import org.bellwether.testing.Await;
 import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.Ports;
@@ -103,7 +103,7 @@ class EmbeddedNodeTest {
         client(first).put(KEY, VALUE).join();
         first.close();
 
-        Folders.delete(dir.resolve("n1/log"));
+        Directories.delete(dir.resolve("n1/log"));
         // A busy machine may miss the short time in which the node listens for the others.
         Await.until("a start", () -> {
             try {
@@ -115,7 +115,7 @@ class EmbeddedNodeTest {
         assertEquals(VALUE, client(nodes.getLast()).get(KEY).join().orElseThrow().value());
         nodes.getLast().close();
 
-        Folders.delete(dir.resolve("n1"));
+        Directories.delete(dir.resolve("n1"));
         var stopped = assertThrows(Exception.class,
                 () -> add(EmbeddedNode.create(config)).stopped().get(1, TimeUnit.MINUTES));
         assertTrue(stopped.toString().contains("a second cluster"), stopped::toString);

@@ -14,8 +14,8 @@ import org.bellwether.frontend.security.AuditRecord;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.server.config.ServerConfig;
-import org.bellwether.server.folder.AccessFiles;
-import org.bellwether.server.folder.NodeFolder;
+import org.bellwether.server.directory.AccessFiles;
+import org.bellwether.server.directory.NodeDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,26 +29,26 @@ final class SecurityTasks implements AutoCloseable {
 
     private final ClusterSecurity security;
     private final NodeTls tls;
-    private final NodeFolder folder;
+    private final NodeDirectory directory;
     /// Starts its thread with the first task, so a node of an open cluster has none.
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("certificates").daemon().factory());
     private boolean isRefreshing;
 
-    SecurityTasks(ClusterSecurity security, NodeTls tls, NodeFolder folder) {
+    SecurityTasks(ClusterSecurity security, NodeTls tls, NodeDirectory directory) {
         this.security = security;
         this.tls = tls;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /// Returns the TLS of a node that starts.
-    static NodeTls prepareTls(NodeFolder folder, ServerConfig config) {
-        var tls = new NodeTls(folder.identity().node(),
-                config.endpoints().certificateNames(folder.self()));
+    static NodeTls prepareTls(NodeDirectory directory, ServerConfig config) {
+        var tls = new NodeTls(directory.identity().node(),
+                config.endpoints().certificateNames(directory.self()));
         var certificate = config.security().certificate();
         if (certificate != null) tls.serve(certificate);
         tls.setWantedAuthority(config.security().wantedAuthority());
-        var settings = folder.settingsForTls();
+        var settings = directory.settingsForTls();
         if (settings != null) tls.update(settings, System.currentTimeMillis());
         return tls;
     }
@@ -87,7 +87,7 @@ final class SecurityTasks implements AutoCloseable {
         var settings = security.settings();
         if (settings == null) return;
         try {
-            AccessFiles.of(settings, folder.http()).write(folder.dir());
+            AccessFiles.of(settings, directory.http()).write(directory.dir());
         } catch (IOException broken) {
             log.warn("cannot write the credentials for `bell` on this machine: {}",
                     broken.toString());

@@ -1,7 +1,7 @@
 package org.bellwether.server;
 
 import org.bellwether.store.NodeView;
-import org.bellwether.server.folder.SecondClusterException;
+import org.bellwether.server.directory.SecondClusterException;
 import org.bellwether.server.start.StartDecision;
 import org.bellwether.server.transport.Claim;
 import io.netty.channel.IoEventLoop;
@@ -74,12 +74,12 @@ import org.bellwether.server.debug.DebugRoutes;
 import org.bellwether.server.declared.ClusterFileWatch;
 import org.bellwether.server.declared.Declaration;
 import org.bellwether.server.declared.DeclaredPasswords;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.FolderCluster;
-import org.bellwether.server.folder.NodeFolder;
-import org.bellwether.server.folder.RecoveryAdvice;
-import org.bellwether.server.folder.Tables;
-import org.bellwether.server.folder.WrongTablesFolder;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.DirectoryCluster;
+import org.bellwether.server.directory.NodeDirectory;
+import org.bellwether.server.directory.RecoveryAdvice;
+import org.bellwether.server.directory.Tables;
+import org.bellwether.server.directory.WrongTablesDirectory;
 import org.bellwether.server.metrics.Metrics;
 import org.bellwether.server.scrub.Scrub;
 import org.bellwether.server.transport.NettyTransport;
@@ -90,7 +90,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs one node: its data folder, one event loop for the node, its peers and its clients, and a
+/// Runs one node: its data directory, one event loop for the node, its peers and its clients, and a
 /// disk thread.
 public final class Server implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Server.class);
@@ -109,7 +109,7 @@ public final class Server implements AutoCloseable {
     /// Time for the last replies to be sent.
     private static final Duration LAST_REPLIES_MAX = Duration.ofMillis(200);
 
-    private final NodeFolder folder;
+    private final NodeDirectory directory;
     private final EventLoops loops;
     private final IoEventLoop loop;
     private final NettyTransport transport;
@@ -131,48 +131,49 @@ public final class Server implements AutoCloseable {
     private final Consumer<? super Throwable> onHalt;
     private boolean closed;
 
-    private Server(NodeFolder folder, ServerConfig config, NodeTls tls,
+    private Server(NodeDirectory directory, ServerConfig config, NodeTls tls,
             Consumer<? super Throwable> onHalt) {
-        this.folder = folder;
+        this.directory = directory;
         this.onHalt = onHalt;
         this.loops = EventLoops.open("node", 1);
         this.loop = loops.next();
         var random = new SplittableRandom();
-        this.transport = new NettyTransport(loops, loop, new PeerSettings(folder.identity(),
-                folder.peer(), config.endpoints().advertisedPeer(), config.limits(),
+        this.transport = new NettyTransport(loops, loop, new PeerSettings(directory.identity(),
+                directory.peer(), config.endpoints().advertisedPeer(), config.limits(),
                 random.split(), "process " + ProcessHandle.current().pid() + ", data in "
                         + config.dir().toAbsolutePath().normalize(),
-                folder.formerAddresses(), tls));
-        this.security = new ClusterSecurity(loop, folder.joinRecord().security(), config.dir());
+                directory.formerAddresses(), tls));
+        this.security = new ClusterSecurity(loop, directory.joinRecord().security(), config.dir());
         this.node = new Node(new NodeParts(
-                new NodeSettings(folder.identity(), folder.joinRecord(), config.cluster(),
+                new NodeSettings(directory.identity(), directory.joinRecord(), config.cluster(),
                         config.maintenance(), config.limits()),
-                new Platform(new NettyLoop(loop), folder.disk(), folder.background(),
-                        folder.urgent(),
+                new Platform(new NettyLoop(loop), directory.disk(), directory.background(),
+                        directory.urgent(),
                         random::nextInt, System::currentTimeMillis, Bootstrap::newId),
-                folder.log(),
-                new LocalState(new Machine(folder.storage(), RedisCommands.ALL,
+                directory.log(),
+                new LocalState(new Machine(directory.storage(), RedisCommands.ALL,
                         RulesVersion.NEWEST,
                         config.limits(),
-                        config.memory().commandBytes()), folder.storage()),
-                transport, this::halted, new WrongTablesFolder(config.dir()),
+                        config.memory().commandBytes()), directory.storage()),
+                transport, this::halted, new WrongTablesDirectory(config.dir()),
                 ReplaceableParts.standard()));
         loops.onError(this::haltAfter);
         this.store = node.store();
-        var cluster = folder.cluster();
+        var cluster = directory.cluster();
         transport.onClaim(claim -> onClaim(claim, cluster));
         this.backups = new BackupService(store, store.committedLog(), loop);
         this.selfChecks = selfChecksOf(store, tls, frontEnds);
-        this.scrub = new Scrub(node.scrubTarget(), folder, loop, config.maintenance().scrubEvery());
+        this.scrub = new Scrub(node.scrubTarget(), directory, loop,
+                config.maintenance().scrubEvery());
         node.integrity().reportScrub(scrub::status);
         UncountedHeap.countIn(node.memory());
         backups.drawOn(node.memory());
-        backups.avoidNodesIf(node.integrity()::hasDamagedTables);
+        backups.avoidNodesIf(node.integrity()::hasCorruptTables);
         node.onSecurity(security::apply);
-        this.securityTasks = new SecurityTasks(security, tls, folder);
+        this.securityTasks = new SecurityTasks(security, tls, directory);
         var http = new HttpServer(store, loop, BuildVersion.number(), new NodeSecurity(security,
                 tls, transport::isSecurelyLinked, frontEnds::openConnections));
-        frontEnds.add("http", folder.http().port() == 0 ? null : folder.http(), http);
+        frontEnds.add("http", directory.http().port() == 0 ? null : directory.http(), http);
         var scripts = new RespScripts(store, security, config.maintenance().scriptTime());
         node.runScripts(scripts);
         this.respBackend = new RespBackend(new RespNode(store, store, store, loop,
@@ -197,8 +198,8 @@ public final class Server implements AutoCloseable {
         node.waitForClientsIf(memory::areClientsBehind);
         node.reportWaitingClientsIf(() -> respBackend.node().statistics().waiting().count() > 0);
         this.metrics = new Metrics(node, loop, BuildVersion.number(), ports,
-                new Metrics.Storage(config.dir(), config.dir().resolve(Tables.FOLDER),
-                        () -> folder.storage() instanceof RocksStorage tables
+                new Metrics.Storage(config.dir(), config.dir().resolve(Tables.DIRECTORY),
+                        () -> directory.storage() instanceof RocksStorage tables
                                 ? tables.statistics()
                                 : null,
                         config.memory().shares()));
@@ -211,9 +212,9 @@ public final class Server implements AutoCloseable {
         Supplier<List<String>> returned = () -> transport.returnedNodes()
                 .warnings(System.nanoTime());
         this.clusterFile = new ClusterFileWatch(store, security, loop, config.dir());
-        var unprotected = isSecure(folder)
+        var unprotected = isSecure(directory)
                 ? null
-                : UnprotectedPorts.warning(folder, config.endpoints());
+                : UnprotectedPorts.warning(directory, config.endpoints());
         if (unprotected != null) log.warn("{}", unprotected);
         http.reportWarnings(() -> {
             var warnings = new ArrayList<>(returned.get());
@@ -258,15 +259,15 @@ public final class Server implements AutoCloseable {
                         Instant.ofEpochMilli(store.clusterMillis()));
     }
 
-    /// Starts a node from its data folder. Returns when the node takes part in the cluster and
+    /// Starts a node from its data directory. Returns when the node takes part in the cluster and
     /// accepts clients.
     ///
     /// @param onHalt called on the node's loop when the node had to stop, also during the start,
-    ///               unless the cause is in its folder; or by [#close], if it cannot sync the log
+    ///               unless the cause is in its directory; or by [#close], if it cannot sync the log
     /// @throws StartException if the node cannot start; nothing is left running
     public static Server start(ServerConfig config, Consumer<? super Throwable> onHalt)
             throws StartException {
-        return start(NodeFolder.open(config), config, onHalt, _ -> {});
+        return start(NodeDirectory.open(config), config, onHalt, _ -> {});
     }
 
     /// Work for the moment when the node takes part in its cluster, but has no client ports yet.
@@ -275,43 +276,44 @@ public final class Server implements AutoCloseable {
         void run(KeyValueClient store) throws IOException;
     }
 
-    /// Like [#start(ServerConfig, Consumer)], with an open folder, which the server closes.
-    public static Server start(NodeFolder folder, ServerConfig config,
+    /// Like [#start(ServerConfig, Consumer)], with an open directory, which the server closes.
+    public static Server start(NodeDirectory directory, ServerConfig config,
             Consumer<? super Throwable> onHalt, Preparation preparation) throws StartException {
         Server server = null;
         try {
-            if (!isSecure(folder)) {
-                config.requireAllowed(folder.http());
-                config.requireAllowed(folder.peer());
+            if (!isSecure(directory)) {
+                config.requireAllowed(directory.http());
+                config.requireAllowed(directory.peer());
                 for (var endpoint : config.endpoints().resp())
                     config.requireAllowed(endpoint.address());
                 for (var port : config.endpoints().frontEnds())
                     config.requireAllowed(port.address());
             }
-            var tls = SecurityTasks.prepareTls(folder, config);
-            refuseDuplicate(folder, tls);
-            server = new Server(folder, config, tls, onHalt);
+            var tls = SecurityTasks.prepareTls(directory, config);
+            refuseDuplicate(directory, tls);
+            server = new Server(directory, config, tls, onHalt);
             server.listen(config, preparation);
             return server;
         } catch (StartException refused) {
-            closeFailed(folder, server);
+            closeFailed(directory, server);
             throw refused;
         } catch (IOException failed) {
-            closeFailed(folder, server);
+            closeFailed(directory, server);
             throw new StartException(String.valueOf(failed.getMessage()), failed);
         }
     }
 
-    private static boolean isSecure(NodeFolder folder) {
-        var settings = SecuritySettings.of(folder.joinRecord().security());
+    private static boolean isSecure(NodeDirectory directory) {
+        var settings = SecuritySettings.of(directory.joinRecord().security());
         return settings != null && settings.required();
     }
 
-    /// Refuses a copy of the folder of a running node. Peers would notice it too, but not those that are
+    /// Refuses a copy of the directory of a running node. Peers would notice it too, but not those that are
     /// down, and a single node has none.
-    private static void refuseDuplicate(NodeFolder folder, NodeTls tls) throws StartException {
-        var listed = folder.listed();
-        var other = folder.findDuplicate(tls);
+    private static void refuseDuplicate(NodeDirectory directory, NodeTls tls)
+            throws StartException {
+        var listed = directory.listed();
+        var other = directory.findDuplicate(tls);
         if (other == null) return;
         var duplicate = new DuplicateNodeException(listed.id(), other);
         throw new StartException(duplicate.getMessage() + ": " + RecoveryAdvice
@@ -324,10 +326,10 @@ public final class Server implements AutoCloseable {
     }
 
     /// @param atStart the cluster when the node started
-    private void onClaim(Claim claim, FolderCluster atStart) {
+    private void onClaim(Claim claim, DirectoryCluster atStart) {
         if (store.cluster().members().size() == 1 && StartDecision.yieldsTo(claim, atStart,
-                folder.self().name(), System.currentTimeMillis()))
-            node.halt(new SecondClusterException(folder.dir(), claim));
+                directory.self().name(), System.currentTimeMillis()))
+            node.halt(new SecondClusterException(directory.dir(), claim));
     }
 
     private void haltAfter(Throwable error) {
@@ -340,11 +342,11 @@ public final class Server implements AutoCloseable {
 
     /// A removed node answers its pending requests before it stops.
     private void halted(Throwable why) {
-        recordReason(folder, why);
+        recordReason(directory, why);
         boolean wasStarting = started.completeExceptionally(why);
         if (wasStarting && why instanceof MismatchedTablesException) return;
         var advice = why instanceof RemovedException removed && removed.successor() != null
-                ? RecoveryAdvice.afterReplacement(folder.dir())
+                ? RecoveryAdvice.afterReplacement(directory.dir())
                 : RecoveryAdvice.afterHalt(why);
         if (advice != null) log.error("{}", advice);
         if (why instanceof RemovedException) {
@@ -356,27 +358,27 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private static void recordReason(NodeFolder folder, Throwable why) {
+    private static void recordReason(NodeDirectory directory, Throwable why) {
         try {
-            folder.recordReason(why);
+            directory.recordReason(why);
         } catch (IOException | IllegalArgumentException broken) {
             log.warn("cannot record in the data directory why this node has stopped: {}",
                     broken.toString());
         }
     }
 
-    private static void repairSmallFiles(NodeFolder folder) {
+    private static void repairSmallFiles(NodeDirectory directory) {
         try {
-            folder.repairSmallFiles();
+            directory.repairSmallFiles();
         } catch (IOException broken) {
             log.warn("cannot write a small file in the data directory: {}",
                     broken.toString());
         }
     }
 
-    private static void closeFailed(NodeFolder folder, @Nullable Server server) {
+    private static void closeFailed(NodeDirectory directory, @Nullable Server server) {
         if (server == null) {
-            folder.close();
+            directory.close();
         } else {
             server.shutDown();
         }
@@ -403,7 +405,7 @@ public final class Server implements AutoCloseable {
             throw new StartException("cannot start from " + config.dir() + ": " + why.getMessage()
                     + (why instanceof MismatchedTablesException
                             ? RecoveryAdvice
-                                    .forMismatchedTables(config.dir().resolve(Tables.FOLDER))
+                                    .forMismatchedTables(config.dir().resolve(Tables.DIRECTORY))
                             : ""),
                     failed);
         } catch (InterruptedException interrupted) {
@@ -414,13 +416,13 @@ public final class Server implements AutoCloseable {
         loop.execute(() -> backups.start(store));
         selfChecks.start(loop);
         loop.execute(scrub::start);
-        repairSmallFiles(folder);
+        repairSmallFiles(directory);
         securityTasks.writeAccess();
         warnAboutUnderscores(config);
         preparation.run(client(Runnable::run));
         frontEnds.bind(
                 loops.openSockets(config.endpoints().resp().isEmpty() ? 0 : socketLoopCount()));
-        new AnnouncedPorts(store, config.endpoints().frontEndAddresses(folder.self().peer()))
+        new AnnouncedPorts(store, config.endpoints().frontEndAddresses(directory.self().peer()))
                 .start(loop);
     }
 
@@ -442,7 +444,7 @@ public final class Server implements AutoCloseable {
     /// Lettuce's pattern for addresses does not match such hosts.
     private void warnAboutUnderscores(ServerConfig config) throws StartException {
         for (var endpoint : config.endpoints().resp()) {
-            var address = endpoint.publicAddress(folder.self().peer());
+            var address = endpoint.publicAddress(directory.self().peer());
             if (address.host().contains("_")) {
                 log.warn(
                         "Redis clients are told to connect to {}, but Lettuce ignores host names"
@@ -542,12 +544,12 @@ public final class Server implements AutoCloseable {
 
     /// The address on which the node listens for HTTP clients; port 0 if it does not.
     public Address http() {
-        return folder.http();
+        return directory.http();
     }
 
     /// The address on which the node listens for other nodes.
     public Address peer() {
-        return folder.peer();
+        return directory.peer();
     }
 
     /// Whether this process has ever caught up with a leader. Called on the loop.
@@ -566,7 +568,7 @@ public final class Server implements AutoCloseable {
 
     /// The entry that the membership has, or soon will have, for this node.
     public Member self() {
-        return folder.self();
+        return directory.self();
     }
 
     /// Transfers leadership, so that Sentinel names another node, and makes `/readyz` report that
@@ -648,13 +650,13 @@ public final class Server implements AutoCloseable {
         var upload = lastWrites.get();
         if (upload != null) upload.start(index -> {
             if (!ended.isDone()) throw new IOException("the node's disk does not answer");
-            return folder.readClosedLog(index);
+            return directory.readClosedLog(index);
         }, node.unsavedAfter()).join();
         metrics.close();
         loops.close();
         security.close();
         securityTasks.close();
-        folder.close();
+        directory.close();
     }
 
     private static void await(CompletableFuture<?> future, Duration timeout) {

@@ -30,7 +30,7 @@ import org.bellwether.node.bootstrap.BootstrapParticipant;
 import org.bellwether.node.bootstrap.BootstrapReply;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.AccessFiles;
+import org.bellwether.server.directory.AccessFiles;
 import org.jspecify.annotations.Nullable;
 
 /// A new node that waits until there is a cluster to join. Until then it answers HTTP clients that it
@@ -48,7 +48,7 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
     private final HttpServer http;
     private final CompletableFuture<Void> founded = new CompletableFuture<>();
 
-    /// Creates the data folder of a new cluster.
+    /// Creates the data directory of a new cluster.
     public interface FirstNode {
         /// Returns the name of the node until it has joined, and in a new cluster.
         String name();

@@ -1,4 +1,4 @@
-/// Puts a node together from a folder and two addresses, and takes it apart again in good order.
+/// Puts a node together from a directory and two addresses, and takes it apart again in good order.
 @NullMarked
 package org.bellwether.server;
 

@@ -36,14 +36,14 @@ class ListingHttpTest {
     private static final TestServer.Setup ONE_NODE = new TestServer.Setup(64L << 20);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     enum Kind {
         ROCKSDB, MEMORY;
 
-        Storage open(Path folder) {
+        Storage open(Path directory) {
             return switch (this) {
-                case ROCKSDB -> RocksStorage.open(folder, RocksConfig.DEFAULT);
+                case ROCKSDB -> RocksStorage.open(directory, RocksConfig.DEFAULT);
                 case MEMORY -> new MemoryStorage();
             };
         }
@@ -138,8 +138,8 @@ class ListingHttpTest {
     @Tag("long")
     void allPagesShowTheMomentOfTheFirstRequest(Kind kind) throws Exception {
         long seed = Long.getLong("bellwether.seed", 1);
-        try (var tables = kind.open(folder.resolve("tables"));
-                var server = new TestServer(folder.resolve("log"), ONE_NODE, tables)) {
+        try (var tables = kind.open(directory.resolve("tables"));
+                var server = new TestServer(directory.resolve("log"), ONE_NODE, tables)) {
             var writer = new Writer(server, seed);
             writer.write(200);
             for (int round = 0; round < 30; round++) {
@@ -168,7 +168,7 @@ class ListingHttpTest {
 
     @Test
     void itemHasTheFieldsOfASingleKey() throws Exception {
-        try (var server = new TestServer(folder)) {
+        try (var server = new TestServer(directory)) {
             Await.eagerly("a version that supports expiry", () -> {
                 try {
                     return server.put("/v1/kv/a?ttl=60s", "1").statusCode() == 201;
@@ -198,7 +198,7 @@ class ListingHttpTest {
 
     @Test
     void pageIsLimitedInBytes() throws Exception {
-        try (var server = new TestServer(folder)) {
+        try (var server = new TestServer(directory)) {
             for (int i = 0; i < 7; i++)
                 server.put("/v1/kv/k" + i, "v".repeat(300_000));
             assertEquals(3, keysIn(server.get("/v1/kv")));
@@ -211,7 +211,7 @@ class ListingHttpTest {
 
     @Test
     void pageCanBeRequestedAgain() throws Exception {
-        try (var server = new TestServer(folder)) {
+        try (var server = new TestServer(directory)) {
             for (var key : List.of("a", "b", "c"))
                 server.put("/v1/kv/" + key, key);
             var first = list(server, "limit=1");
@@ -228,7 +228,7 @@ class ListingHttpTest {
 
     @Test
     void endedListingIsGone() throws Exception {
-        try (var server = new TestServer(folder)) {
+        try (var server = new TestServer(directory)) {
             for (var key : List.of("a", "b"))
                 server.put("/v1/kv/" + key, key);
             var oldest = "cursor=" + list(server, "limit=1").next;
@@ -247,7 +247,7 @@ class ListingHttpTest {
 
     @Test
     void badRequestsAreExplained() throws Exception {
-        try (var server = new TestServer(folder)) {
+        try (var server = new TestServer(directory)) {
             for (var key : List.of("aa", "ab"))
                 server.put("/v1/kv/" + key, key);
             refuse(server, 400, "limit=0", "limit is a number from 1 to 10000");

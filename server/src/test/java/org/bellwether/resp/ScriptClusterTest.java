@@ -44,7 +44,7 @@ class ScriptClusterTest {
 
     private ServerConfig config(int number) {
         var config = number == WITHOUT_PORT + 1
-                ? new ServerConfig(nodes.folder(number), nodes.http(number), nodes.peer(number),
+                ? new ServerConfig(nodes.directory(number), nodes.http(number), nodes.peer(number),
                         false)
                 : nodes.config(number).withRespFlush();
         return config.withStorage(StorageKind.MEMORY).withScriptTime(RealNode.HANG);

@@ -13,8 +13,8 @@ import org.bellwether.api.Consistency;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.Bootstrap.Founder;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Assertions;
 
@@ -37,7 +37,7 @@ public final class LocalServers implements AutoCloseable {
     }
 
     public ServerConfig config(int number) {
-        return config(folder(number), http(number), peer(number), resp(number));
+        return config(directory(number), http(number), peer(number), resp(number));
     }
 
     public ServerConfig inMemory(int number) {
@@ -64,7 +64,7 @@ public final class LocalServers implements AutoCloseable {
     public List<Server> startCluster(int nodes, IntFunction<ServerConfig> configOf)
             throws StartException {
         var configs = IntStream.rangeClosed(1, nodes).mapToObj(configOf).toList();
-        if (!Bootstrap.isNode(folder(1))) {
+        if (!Bootstrap.isNode(directory(1))) {
             var founders = new ArrayList<Founder>();
             for (var config : configs)
                 founders.add(Bootstrap.firstNode(config, "n" + (founders.size() + 1)));
@@ -76,7 +76,7 @@ public final class LocalServers implements AutoCloseable {
         return servers;
     }
 
-    public Path folder(int number) {
+    public Path directory(int number) {
         return dir.resolve("n" + number);
     }
 
@@ -102,7 +102,7 @@ public final class LocalServers implements AutoCloseable {
     }
 
     public Founder node(int number) {
-        return new Founder(folder(number), "n" + number, http(number), peer(number));
+        return new Founder(directory(number), "n" + number, http(number), peer(number));
     }
 
     /// Copies the directory of a stopped node to that of another number, and returns that node.

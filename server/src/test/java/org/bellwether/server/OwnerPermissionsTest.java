@@ -16,11 +16,11 @@ import org.bellwether.api.Address;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.DataFolder;
-import org.bellwether.server.folder.JoinFiles;
-import org.bellwether.server.folder.Tables;
-import org.bellwether.server.folder.WrongTablesFolder;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.DataDirectory;
+import org.bellwether.server.directory.JoinFiles;
+import org.bellwether.server.directory.Tables;
+import org.bellwether.server.directory.WrongTablesDirectory;
 import org.bellwether.server.offline.OfflineTools;
 import org.bellwether.transport.Ports;
 import org.bellwether.transport.SnapshotHead;
@@ -33,7 +33,7 @@ class OwnerPermissionsTest {
     private static final int FIRST_PORT = Ports.row(2);
     private static final Address HTTP = new Address("127.0.0.1", FIRST_PORT);
     private static final Address PEER = new Address("127.0.0.1", FIRST_PORT + 1);
-    private static final String FOLDER = "rwx------";
+    private static final String DIRECTORY = "rwx------";
     private static final String FILE = "rw-------";
 
     @TempDir
@@ -52,15 +52,15 @@ class OwnerPermissionsTest {
     @Test
     void onlyTheOwnerCanReadTheFilesOfAJoin() throws Exception {
         var deep = dir.resolve("deep");
-        var folder = deep.resolve("node");
-        new JoinFiles(folder).nonce();
-        assertModes(FOLDER, deep);
-        assertModes(FOLDER, folder);
-        assertModes(FILE, folder.resolve("join.nonce"));
+        var directory = deep.resolve("node");
+        new JoinFiles(directory).nonce();
+        assertModes(DIRECTORY, deep);
+        assertModes(DIRECTORY, directory);
+        assertModes(FILE, directory.resolve("join.nonce"));
     }
 
     @Test
-    void onlyTheOwnerCanReadThemInASharedFolder() throws Exception {
+    void onlyTheOwnerCanReadThemInASharedDirectory() throws Exception {
         Files.createDirectory(dir.resolve("node"));
         Files.setPosixFilePermissions(dir.resolve("node"),
                 PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -73,51 +73,51 @@ class OwnerPermissionsTest {
     void onlyTheOwnerCanReadBackupsAndRestoredNodes() throws Exception {
         var node = dir.resolve("node");
         Bootstrap.createCluster(List.of(new Bootstrap.Founder(node, "n1", HTTP, PEER)));
-        assertModes(FOLDER, node);
+        assertModes(DIRECTORY, node);
         var backup = dir.resolve("b.backup");
         OfflineTools.backUp(node, backup);
         assertModes(FILE, backup);
         var restored = dir.resolve("restored");
         OfflineTools.restore(backup, new ServerConfig(restored, HTTP, PEER, false));
-        assertModes(FOLDER, restored);
+        assertModes(DIRECTORY, restored);
         try (var stopped = OfflineTools.open(node, StorageKind.ROCKSDB);
                 var all = stopped.storage().view()) {
             var head = new SnapshotHead(1,
                     stopped.lastMembership().bootstrapEntry(), all.metadata());
-            var kept = Path.of(new WrongTablesFolder(node).keep(all, head));
-            assertModes(FOLDER, node.resolve(WrongTablesFolder.NAME));
+            var kept = Path.of(new WrongTablesDirectory(node).keep(all, head));
+            assertModes(DIRECTORY, node.resolve(WrongTablesDirectory.NAME));
             assertModes(FILE, kept);
         }
     }
 
-    /// RocksDB creates its files by the umask, so the folder around them must protect them.
+    /// RocksDB creates its files by the umask, so the directory around them must protect them.
     @Test
-    void onlyTheOwnerCanReadTheDataOfARunningNodeInASharedFolder() throws Exception {
+    void onlyTheOwnerCanReadTheDataOfARunningNodeInASharedDirectory() throws Exception {
         var node = Files.createDirectory(dir.resolve("node"));
         Files.setPosixFilePermissions(node, PosixFilePermissions.fromString("rwxr-xr-x"));
         Bootstrap.createCluster(List.of(new Bootstrap.Founder(node, "n1", HTTP, PEER)));
         LocalServers.startExisting(new ServerConfig(node, null, null, false)).close();
-        for (var folder : List.of(node, node.resolve(DataFolder.LOG))) {
-            try (var files = Files.list(folder)) {
+        for (var directory : List.of(node, node.resolve(DataDirectory.LOG))) {
+            try (var files = Files.list(directory)) {
                 for (var file : files.toList())
-                    assertModes(Files.isDirectory(file) ? FOLDER : FILE, file);
+                    assertModes(Files.isDirectory(file) ? DIRECTORY : FILE, file);
             }
         }
-        assertModes(FOLDER, node.resolve(Tables.FOLDER));
+        assertModes(DIRECTORY, node.resolve(Tables.DIRECTORY));
     }
 
-    /// A folder without access may contain a node. (A loop of links is one that root cannot enter
+    /// A directory without access may contain a node. (A loop of links is one that root cannot enter
     /// either.)
     @Test
-    void aFolderWithoutAccessIsNotTakenForEmpty() throws Exception {
-        var folder = dir.resolve("loop");
-        Files.createSymbolicLink(folder, folder);
-        var config = new ServerConfig(folder, HTTP, PEER, false);
+    void aDirectoryWithoutAccessIsNotTakenForEmpty() throws Exception {
+        var directory = dir.resolve("loop");
+        Files.createSymbolicLink(directory, directory);
+        var config = new ServerConfig(directory, HTTP, PEER, false);
         for (var refused : List.of(
-                assertThrows(StartException.class, () -> Bootstrap.isNode(folder)),
+                assertThrows(StartException.class, () -> Bootstrap.isNode(directory)),
                 assertThrows(StartException.class, () -> Server.start(config, _ -> {
                 })))) {
-            assertTrue(refused.getMessage().contains("cannot read " + folder),
+            assertTrue(refused.getMessage().contains("cannot read " + directory),
                     refused::toString);
             assertFalse(refused.getMessage().contains("there is no node"), refused::toString);
         }

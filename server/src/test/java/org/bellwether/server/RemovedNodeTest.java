@@ -14,8 +14,8 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.RemovedException;
-import org.bellwether.disk.FolderDisk;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.DirectoryDisk;
+import org.bellwether.disk.Directories;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -27,9 +27,9 @@ import org.bellwether.raft.Position;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.DataFolder;
-import org.bellwether.server.folder.NodeFolder;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.DataDirectory;
+import org.bellwether.server.directory.NodeDirectory;
 import org.bellwether.server.offline.ClusterRecovery;
 import org.bellwether.server.offline.OfflineTools;
 import org.bellwether.transport.Ports;
@@ -37,33 +37,33 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Reuses the folder of a node that was removed from its cluster.
+/// Reuses the directory of a node that was removed from its cluster.
 class RemovedNodeTest {
     private static final int FIRST_PORT = Ports.row(2);
     private static final Address HTTP = new Address("127.0.0.1", FIRST_PORT);
     private static final Address PEER = new Address("127.0.0.1", FIRST_PORT + 1);
 
     @TempDir
-    Path folders;
+    Path directories;
 
     private Path dir;
     private Identity identity;
 
     @BeforeEach
     void removeNode() throws Exception {
-        dir = folders.resolve("n2");
+        dir = directories.resolve("n2");
         Bootstrap.createCluster(
-                List.of(new Bootstrap.Founder(folders.resolve("n1"), "n1", HTTP, PEER),
+                List.of(new Bootstrap.Founder(directories.resolve("n1"), "n1", HTTP, PEER),
                         new Bootstrap.Founder(dir, "n2", HTTP, PEER)));
-        try (var disk = new FolderDisk(dir.resolve("log"))) {
+        try (var disk = new DirectoryDisk(dir.resolve("log"))) {
             identity = SegmentedLog.identify(disk);
             removeInLog(disk);
         }
-        DataFolder.writeRemoved(dir, new RemovedException(identity.node()));
+        DataDirectory.writeRemoved(dir, new RemovedException(identity.node()));
     }
 
     /// The latest membership in its log does not contain the node, and is committed.
-    private void removeInLog(FolderDisk disk) throws IOException {
+    private void removeInLog(DirectoryDisk disk) throws IOException {
         try (var log = new SegmentedLog(disk, LogConfig.DEFAULT, identity)) {
             var list = Membership.decode(log.open().memberships().getLast().payload());
             var demoted = list.withVoter(identity.node(), false);
@@ -81,7 +81,7 @@ class RemovedNodeTest {
     }
 
     private void assertStarts() throws StartException {
-        NodeFolder.open(config()).close();
+        NodeDirectory.open(config()).close();
     }
 
     @Test
@@ -99,16 +99,16 @@ class RemovedNodeTest {
     }
 
     @Test
-    void aNewNodeInTheFolderOfARemovedOneStarts() throws Exception {
-        var backup = folders.resolve("backup");
-        OfflineTools.backUp(folders.resolve("n1"), backup);
-        emptyFolder();
+    void aNewNodeInTheDirectoryOfARemovedOneStarts() throws Exception {
+        var backup = directories.resolve("backup");
+        OfflineTools.backUp(directories.resolve("n1"), backup);
+        emptyDirectory();
         Bootstrap.createSingleNodeCluster(config(), "n1", 3);
         assertStarts();
-        emptyFolder();
+        emptyDirectory();
         OfflineTools.restore(backup, config());
         assertStarts();
-        emptyFolder();
+        emptyDirectory();
         var nonce = Bootstrap.nonce(config());
         assertEquals(nonce, Bootstrap.nonce(config()));
         var joined = Bootstrap.newId();
@@ -123,21 +123,21 @@ class RemovedNodeTest {
     }
 
     /// Deletes everything except the note that the node was removed.
-    private void emptyFolder() throws IOException {
-        Folders.delete(dir.resolve("log"));
-        Folders.delete(dir.resolve("tables"));
-        DataFolder.writeRemoved(dir, new RemovedException(identity.node()));
+    private void emptyDirectory() throws IOException {
+        Directories.delete(dir.resolve("log"));
+        Directories.delete(dir.resolve("tables"));
+        DataDirectory.writeRemoved(dir, new RemovedException(identity.node()));
     }
 
-    /// An earlier version left the note in a folder that was recovered.
+    /// An earlier version left the note in a directory that was recovered.
     @Test
     void aRemovalNoteCountsOnlyForTheNodeThatItNames() throws Exception {
         var other = Bootstrap.newId();
-        assertTrue(DataFolder.wasRemoved(dir, identity.node()));
-        assertFalse(DataFolder.wasRemoved(dir, other));
+        assertTrue(DataDirectory.wasRemoved(dir, identity.node()));
+        assertFalse(DataDirectory.wasRemoved(dir, other));
         Files.writeString(dir.resolve("removed"), "this node was removed\n");
-        assertTrue(DataFolder.wasRemoved(dir, other), "the note names no node");
+        assertTrue(DataDirectory.wasRemoved(dir, other), "the note names no node");
         Files.delete(dir.resolve("removed"));
-        assertFalse(DataFolder.wasRemoved(dir, identity.node()));
+        assertFalse(DataDirectory.wasRemoved(dir, identity.node()));
     }
 }

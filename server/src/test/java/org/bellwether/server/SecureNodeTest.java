@@ -42,8 +42,8 @@ import org.bellwether.server.config.SecurityConfig;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.AccessFiles;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.AccessFiles;
+import org.bellwether.server.directory.Bootstrap;
 import org.bellwether.server.offline.BackupRestore;
 import org.bellwether.server.offline.ClusterRecovery;
 import org.bellwether.server.offline.OfflineTools;
@@ -80,9 +80,9 @@ class SecureNodeTest {
         client.close();
     }
 
-    private ServerConfig config(String folder) {
+    private ServerConfig config(String directory) {
         var peer = new Address("127.0.0.1", ports + 1);
-        return LocalServers.config(dir.resolve(folder), http, peer, resp)
+        return LocalServers.config(dir.resolve(directory), http, peer, resp)
                 .withStorage(StorageKind.MEMORY);
     }
 

@@ -8,7 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Tables;
+import org.bellwether.server.directory.Tables;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

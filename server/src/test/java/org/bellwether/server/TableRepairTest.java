@@ -34,13 +34,13 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.JoinFiles;
-import org.bellwether.server.offline.FolderCheck;
+import org.bellwether.server.directory.JoinFiles;
+import org.bellwether.server.offline.DirectoryCheck;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Nodes start on damaged table files. None of them halts: the fixture would fail the test.
+/// Nodes start on corrupt table files. None of them halts: the fixture would fail the test.
 @Tag("integration")
 @Timeout(300)
 class TableRepairTest {
@@ -81,7 +81,7 @@ class TableRepairTest {
             tables -> Files.delete(largest(tables, "CURRENT")),
             tables -> flipBit(tables.resolve("active")),
             tables -> Files.delete(tables.resolve("active")),
-            tables -> Folders
+            tables -> Directories
                     .delete(Objects.requireNonNull(largest(tables, "CURRENT").getParent())));
 
     @AfterEach
@@ -141,7 +141,7 @@ class TableRepairTest {
         restart(1, _ -> Files.writeString(node.resolve(JoinFiles.MEMBERSHIP), "corrupt"));
         running.get(1).close();
 
-        assertEquals(List.of(), FolderCheck.run(node).findings());
+        assertEquals(List.of(), DirectoryCheck.run(node).findings());
     }
 
     @Test
@@ -154,21 +154,21 @@ class TableRepairTest {
         Files.createDirectory(tables(2));
         requireRefusal(2, "was not mounted");
         requireRefusal(2, "was not mounted");
-        Folders.delete(tables(2));
+        Directories.delete(tables(2));
         restart(2, tables -> Files.move(volume, tables));
         awaitAllKeys(2);
     }
 
     @Test
-    void singleNodeRefusesDamagedFilesAndChangesNone() throws Exception {
+    void singleNodeRefusesCorruptFilesAndChangesNone() throws Exception {
         startCluster(1, StorageKind.ROCKSDB);
         running.getFirst().close();
         var intact = contentOf(tables(0));
         for (var harm : OF_ROCKSDB) {
             harm.to(tables(0));
-            var damaged = contentOf(tables(0));
+            var corrupt = contentOf(tables(0));
             requireRefusal(0, "bell backup");
-            assertEquals(damaged, contentOf(tables(0)));
+            assertEquals(corrupt, contentOf(tables(0)));
             for (var file : intact.entrySet()) {
                 Files.createDirectories(file.getKey().getParent());
                 Files.write(file.getKey(), file.getValue().array());
@@ -275,7 +275,7 @@ class TableRepairTest {
     }
 
     /// RocksDB rewrites its first file once, possibly after a restart, and a compaction that meets a
-    /// bad block halts the node. So that file must not be among the large ones that tests damage.
+    /// bad block halts the node. So that file must not be among the large ones that tests corruption.
     private void flushSmallFirstFile() {
         for (long bytes = 0; bytes <= SHORT_LOG.flushBytes(); bytes += VALUE_BYTES)
             write(0);

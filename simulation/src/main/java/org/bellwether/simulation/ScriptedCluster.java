@@ -18,7 +18,7 @@ import org.bellwether.simulation.clients.JobClients;
 import org.bellwether.simulation.clients.WireClient;
 import org.bellwether.simulation.clients.WireReply;
 import org.bellwether.simulation.clients.Workload;
-import org.bellwether.simulation.cluster.DiskDamage;
+import org.bellwether.simulation.cluster.DiskCorruption;
 import org.bellwether.simulation.cluster.PortSettings;
 import org.bellwether.simulation.cluster.SimulatedNetwork;
 import org.bellwether.simulation.cluster.SimulatedNode;
@@ -48,7 +48,7 @@ final class ScriptedCluster {
     final ClusterConfig config;
     final List<SimulatedNode> nodes;
     final Chance chance;
-    final DiskDamage damage;
+    final DiskCorruption corruption;
     final DirectedClients clients;
     /// All other nodes restart by themselves.
     private final Set<Integer> heldDown = new HashSet<>();
@@ -74,8 +74,8 @@ final class ScriptedCluster {
     }
 
     ScriptedCluster(SimulatedNode.Environment environment, List<SimulatedNode> nodes, Chance chance,
-            DiskDamage damage, DirectedClients clients) {
-        this.damage = damage;
+            DiskCorruption corruption, DirectedClients clients) {
+        this.corruption = corruption;
         this.world = environment.world();
         this.network = environment.network();
         this.invariants = environment.invariants();

@@ -29,7 +29,7 @@ import org.bellwether.simulation.clients.ScriptWorkload;
 import org.bellwether.simulation.clients.TxnClients;
 import org.bellwether.simulation.clients.Workload;
 import org.bellwether.simulation.cluster.BinaryVersions;
-import org.bellwether.simulation.cluster.DiskDamage;
+import org.bellwether.simulation.cluster.DiskCorruption;
 import org.bellwether.simulation.cluster.FaultInjector;
 import org.bellwether.simulation.cluster.SimulatedNetwork;
 import org.bellwether.simulation.cluster.SimulatedNode;
@@ -74,7 +74,7 @@ public final class Simulation {
     private final SimulatedNetwork network;
     private final Invariants invariants;
     private final List<SimulatedNode> nodes = new ArrayList<>();
-    private final DiskDamage damage;
+    private final DiskCorruption corruption;
     private final FaultInjector faultInjector;
     private final Workload workload;
     private final Accounts accounts;
@@ -148,9 +148,9 @@ public final class Simulation {
             clocks.add(clock);
         }
 
-        this.damage = new DiskDamage(world, new Chance(~seed), nodes, invariants);
+        this.corruption = new DiskCorruption(world, new Chance(~seed), nodes, invariants);
         this.faultInjector = new FaultInjector(world, chance.split(), network, nodes, invariants,
-                damage,
+                corruption,
                 plan.meanNanosBetweenFaults());
         this.workload = new Workload(world, chance.split(), nodes, invariants, plan.mix());
         var language = wiring.language();
@@ -185,7 +185,7 @@ public final class Simulation {
         this.isHealthy = has(ClientKind.HEALTHY_JOBS);
         boolean hasJobs = isHealthy || has(ClientKind.JOBS);
         this.jobClients = hasJobs ? new JobClients(world, chance.split(), nodes, isHealthy) : null;
-        this.scripted = new ScriptedCluster(site, nodes, chance.split(), damage,
+        this.scripted = new ScriptedCluster(site, nodes, chance.split(), corruption,
                 new ScriptedCluster.DirectedClients(workload, jobClients));
     }
 
@@ -204,7 +204,7 @@ public final class Simulation {
         else
             missedStep = play(scenario);
         faultInjector.stop();
-        damage.finish();
+        corruption.finish();
         if (jobClients != null) jobClients.stop();
         wallClocks.stop();
         // Otherwise a field may expire only after a day.
@@ -274,7 +274,7 @@ public final class Simulation {
         long deadline = world.now() + HEALING_MAX;
         await(deadline, "all joining nodes are members, and all wiped nodes are removed",
                 faultInjector::isMembershipSettled);
-        await(deadline, "all damaged tables are replaced", damage::isRepaired);
+        await(deadline, "all corrupt tables are replaced", corruption::isRepaired);
         awaitApplied(deadline, "a write through every node is applied",
                 (node, done) -> workload.writeThrough(node, "last" + node.index(), done));
         awaitApplied(deadline, "a linearizable read on every node is answered",

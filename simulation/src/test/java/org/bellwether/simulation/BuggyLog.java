@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.bellwether.disk.Disk;
-import org.bellwether.log.DamagedLogException;
+import org.bellwether.log.CorruptLogException;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.LogStore;
@@ -56,14 +56,14 @@ abstract class BuggyLog implements LogStore {
         };
     }
 
-    /// Replaces a damaged log by a new one, as if it could be repaired like the tables.
-    static LogStore forgetsDamagedLog(LogStore observed) {
+    /// Replaces a corrupt log by a new one, as if it could be repaired like the tables.
+    static LogStore forgetsCorruptLog(LogStore observed) {
         return new BuggyLog(observed) {
             @Override
             public Recovered open() throws IOException {
                 try {
                     return real.open();
-                } catch (DamagedLogException damaged) {
+                } catch (CorruptLogException corrupt) {
                     real = emptyLogFor((ObservedLog) observed);
                     return real.open();
                 }

@@ -40,18 +40,18 @@ final class FullDiskScenarios {
 
     /// The outdated tables of a full node are the only intact ones.
     static final Scenario LAST_INTACT_TABLES = Scenario
-            .of("last intact tables", FullDiskScenarios::damageOthers)
+            .of("last intact tables", FullDiskScenarios::corruptOthers)
             .with(Option.IMMEDIATE_COMPACTION);
 
     private FullDiskScenarios() {}
 
-    private static void damageOthers(ScriptedCluster cluster) {
+    private static void corruptOthers(ScriptedCluster cluster) {
         int returning = DiskScenarios.outliveBacklog(cluster);
         // A node whose transfer has met its bad block would offer no snapshot for a while.
         cluster.drop((from, to, message) -> message instanceof PeerMessage.OfSnapshot
                 && from != returning && to != returning);
         for (int node : List.of(cluster.after(returning), cluster.after(cluster.after(returning))))
-            cluster.damage.damageBlockWithoutSource(cluster.node(node));
+            cluster.corruption.corruptBlockWithoutSource(cluster.node(node));
         cluster.pass(5 * World.SECOND);
         cluster.start(returning);
         cluster.awaitMessage("the full node asks for a permit",

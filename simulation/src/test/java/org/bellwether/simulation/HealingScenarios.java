@@ -8,21 +8,22 @@ import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.simulation.world.World;
 import org.bellwether.transport.PeerMessage;
 
-/// Scenarios with damaged tables and logs.
+/// Scenarios with corrupt tables and logs.
 final class HealingScenarios {
     /// Both replicas have a bad block, and all nodes go on serving.
     static final Scenario TWO_BAD_BLOCKS = withJobs("two bad blocks", cluster -> {
         int leader = age(cluster);
         for (int node : List.of(cluster.after(leader), cluster.after(cluster.after(leader))))
-            cluster.expect("a block is damaged", cluster.damage.damageBlock(cluster.node(node)));
+            cluster.expect("a block is corrupt",
+                    cluster.corruption.corruptBlock(cluster.node(node)));
         awaitRepairs(cluster);
         cluster.expect("the leader has stayed", cluster.node(leader).leads());
     });
 
     /// The leader has a bad block, and hands over before it replaces its tables.
-    static final Scenario DAMAGED_LEADER = withJobs("damaged leader", cluster -> {
+    static final Scenario CORRUPT_LEADER = withJobs("corrupt leader", cluster -> {
         int leader = age(cluster);
-        cluster.expect("a block is damaged", cluster.damage.damageBlock(cluster.node(leader)));
+        cluster.expect("a block is corrupt", cluster.corruption.corruptBlock(cluster.node(leader)));
         cluster.awaitLeaderBut(leader);
         awaitRepairs(cluster);
     });
@@ -30,12 +31,12 @@ final class HealingScenarios {
     /// Only the two nodes without tables have the last entries, so one of them must win, and
     /// replicate those before the third can lead.
     static final Scenario LONGEST_LOGS = Scenario
-            .of("damaged nodes with the longest logs", HealingScenarios::damageLongestLogs)
+            .of("corrupt nodes with the longest logs", HealingScenarios::corruptLongestLogs)
             .withClients(ClientKind.REGISTERS, ClientKind.MIXED_PIPELINES)
             .with(Option.DELAYED_COMPACTION);
 
-    /// A voter's log is damaged while it has the only other copy of acknowledged writes.
-    static final Scenario DAMAGED_LOG = Scenario.of("damaged log", HealingScenarios::damageLog)
+    /// A voter's log is corrupt while it has the only other copy of acknowledged writes.
+    static final Scenario CORRUPT_LOG = Scenario.of("corrupt log", HealingScenarios::corruptLog)
             .withClients(ClientKind.REGISTERS);
 
     private HealingScenarios() {}
@@ -56,11 +57,12 @@ final class HealingScenarios {
     }
 
     private static void awaitRepairs(ScriptedCluster cluster) {
-        cluster.await("all nodes have healthy tables, and serve", () -> cluster.damage.isRepaired()
-                && cluster.nodes.stream().allMatch(SimulatedNode::servesClients));
+        cluster.await("all nodes have healthy tables, and serve",
+                () -> cluster.corruption.isRepaired()
+                        && cluster.nodes.stream().allMatch(SimulatedNode::servesClients));
     }
 
-    private static void damageLongestLogs(ScriptedCluster cluster) {
+    private static void corruptLongestLogs(ScriptedCluster cluster) {
         int leader = age(cluster);
         int replica = cluster.after(leader);
         int behind = cluster.after(replica);
@@ -68,7 +70,7 @@ final class HealingScenarios {
         cluster.write(leader, new Command.Put(ScriptedCluster.KEY, ScriptedCluster.KEY));
         for (int node : List.of(leader, replica)) {
             cluster.stop(node);
-            cluster.expect("a file is damaged", cluster.damage.damageFile(cluster.node(node)));
+            cluster.expect("a file is corrupt", cluster.corruption.corruptFile(cluster.node(node)));
         }
         // Without snapshots, the third node can lead only after a handover.
         cluster.drop((_, _, message) -> message instanceof PeerMessage.OfSnapshot);
@@ -83,22 +85,22 @@ final class HealingScenarios {
         awaitRepairs(cluster);
     }
 
-    private static void damageLog(ScriptedCluster cluster) {
+    private static void corruptLog(ScriptedCluster cluster) {
         int leader = cluster.awaitLeader();
-        int damaged = cluster.after(leader);
-        int behind = cluster.after(damaged);
+        int corrupt = cluster.after(leader);
+        int behind = cluster.after(corrupt);
         cluster.isolate(behind);
         cluster.write(leader, new Command.Put(ScriptedCluster.KEY, ScriptedCluster.KEY));
         cluster.stop(leader);
-        cluster.stop(damaged);
-        cluster.node(damaged).damageLog();
+        cluster.stop(corrupt);
+        cluster.node(corrupt).corruptLog();
         cluster.heal();
-        cluster.node(damaged).start();
+        cluster.node(corrupt).start();
         cluster.pass(2 * World.SECOND);
-        cluster.expect("the start is refused", !cluster.node(damaged).isUp());
+        cluster.expect("the start is refused", !cluster.node(corrupt).isUp());
         cluster.expect("no node leads", cluster.leaderBut(-1) < 0);
-        cluster.node(damaged).undoLogDamage();
-        cluster.start(damaged);
+        cluster.node(corrupt).undoLogCorruption();
+        cluster.start(corrupt);
         cluster.start(leader);
     }
 }

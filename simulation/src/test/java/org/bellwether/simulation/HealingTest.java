@@ -2,7 +2,7 @@ package org.bellwether.simulation;
 
 import org.junit.jupiter.api.Test;
 
-/// Damaged nodes heal from the others, and the clients' histories stay right.
+/// Corrupt nodes heal from the others, and the clients' histories stay right.
 class HealingTest {
     @Test
     void twoOfThreeNodesHealAtOnce() {
@@ -10,8 +10,8 @@ class HealingTest {
     }
 
     @Test
-    void damagedLeaderHandsOverAndHeals() {
-        ScenarioRuns.assertRealCodePasses(HealingScenarios.DAMAGED_LEADER);
+    void corruptLeaderHandsOverAndHeals() {
+        ScenarioRuns.assertRealCodePasses(HealingScenarios.CORRUPT_LEADER);
     }
 
     @Test
@@ -20,7 +20,7 @@ class HealingTest {
     }
 
     @Test
-    void voterWithADamagedLogElectsNoLeader() {
-        ScenarioRuns.assertRealCodePasses(HealingScenarios.DAMAGED_LOG);
+    void voterWithACorruptLogElectsNoLeader() {
+        ScenarioRuns.assertRealCodePasses(HealingScenarios.CORRUPT_LOG);
     }
 }

@@ -81,10 +81,10 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         ReplicationScenarios.POWER_LOSS_AFTER_VOTE, "forgot its vote",
                         Wiring.REAL.withLogs(Wiring.PerNode.each(BuggyLog::forgetsVote))),
 
-                new PlantedBug("damaged log replaced under the old ID",
-                        HealingScenarios.DAMAGED_LOG,
+                new PlantedBug("corrupt log replaced under the old ID",
+                        HealingScenarios.CORRUPT_LOG,
                         "forgot a synced entry",
-                        Wiring.REAL.withLogs(Wiring.PerNode.each(BuggyLog::forgetsDamagedLog))),
+                        Wiring.REAL.withLogs(Wiring.PerNode.each(BuggyLog::forgetsCorruptLog))),
                 new PlantedBug("vote before sync", ReplicationScenarios.POWER_LOSS_AFTER_VOTE,
                         "forgot its (term|vote)",
                         withRaft(BuggyRaft::votesBeforeSync)),

@@ -82,10 +82,10 @@ class SimulationTest {
             FaultCounts.Kind.SEQUENCES_CHAINED, FaultCounts.Kind.STEPS_DECLINED,
             FaultCounts.Kind.PIPELINES_ENDED, FaultCounts.Kind.PIPELINES_RESUMED,
             FaultCounts.Kind.PIPELINES_CHECKED, FaultCounts.Kind.FORWARDS_DROPPED,
-            FaultCounts.Kind.BAD_BLOCKS, FaultCounts.Kind.DAMAGED_TABLE_FILES,
+            FaultCounts.Kind.BAD_BLOCKS, FaultCounts.Kind.CORRUPT_TABLE_FILES,
             FaultCounts.Kind.PLACEHOLDERS, FaultCounts.Kind.DROPPED_TABLES,
             FaultCounts.Kind.DISTURBED_REPAIRS,
-            FaultCounts.Kind.DAMAGED_LOGS, FaultCounts.Kind.SLOW_READERS,
+            FaultCounts.Kind.CORRUPT_LOGS, FaultCounts.Kind.SLOW_READERS,
             FaultCounts.Kind.HALF_CLOSES, FaultCounts.Kind.CLIENT_TIMEOUTS,
             FaultCounts.Kind.RECONNECTS);
 

@@ -16,8 +16,8 @@ import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Result;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.server.config.PublicAddresses;
-import org.bellwether.server.folder.DamagedFolder;
-import org.bellwether.server.folder.FolderCluster;
+import org.bellwether.server.directory.CorruptDirectory;
+import org.bellwether.server.directory.DirectoryCluster;
 import org.bellwether.server.start.Directory;
 import org.bellwether.server.start.Findings;
 import org.bellwether.server.start.PeerState;
@@ -260,10 +260,10 @@ final class StartSimulation {
             after(chance.between(1, 300) * World.MILLI, task);
         }
 
-        FolderCluster folder() {
+        DirectoryCluster directory() {
             var node = Objects.requireNonNull(disk.node);
             var peers = cluster().members.stream().filter(member -> !member.equals(node)).toList();
-            return new FolderCluster(cluster().id, disk.hasCreated && peers.isEmpty(),
+            return new DirectoryCluster(cluster().id, disk.hasCreated && peers.isEmpty(),
                     options.proof() != Proof.NONE, null, node, peers, List.of());
         }
 
@@ -271,9 +271,9 @@ final class StartSimulation {
             if (disk.content == Content.EMPTY) return new Directory.Empty();
             var id = Objects.requireNonNull(disk.node).id();
             return switch (disk.content) {
-                case INTACT -> new Directory.Intact(folder(), isNew, Directory.Listing.A_MEMBER);
+                case INTACT -> new Directory.Intact(directory(), isNew, Directory.Listing.A_MEMBER);
                 case REMOVED -> new Directory.Removed(id, cluster().id, "removed");
-                default -> new Directory.Corrupt(new DamagedFolder(options.dir(), "corrupt"),
+                default -> new Directory.Corrupt(new CorruptDirectory(options.dir(), "corrupt"),
                         cluster().id, disk.content == Content.CORRUPT ? id : null,
                         new PublicAddresses(http, peer, RespAddresses.NONE), disk.hasAsked);
             };
@@ -331,7 +331,7 @@ final class StartSimulation {
         void onClaim(Claim claim) {
             if (isListening) heard = claim;
             if (isRunning && bug != StartBug.YOUNG_CLUSTER_GOES_ON
-                    && StartDecision.yieldsTo(claim, folder(), options.name(), nowMillis())) {
+                    && StartDecision.yieldsTo(claim, directory(), options.name(), nowMillis())) {
                 disk.noted = claim;
                 restart();
             }
@@ -408,7 +408,7 @@ final class StartSimulation {
         void checkAtEnd() {
             for (var other : hosts) {
                 if (!other.isRunning || other.cluster().memberAt(this).isEmpty()) continue;
-                if (isRunning && cluster() != other.cluster() && folder().isAlone())
+                if (isRunning && cluster() != other.cluster() && directory().isAlone())
                     world.violated("a second cluster serves beside the first");
                 boolean hasSecret = options.proof() != Proof.MISSING;
                 boolean knowsMember = options.mode() == Mode.NEW

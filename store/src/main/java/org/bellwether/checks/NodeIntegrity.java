@@ -15,13 +15,13 @@ public record NodeIntegrity(TableState tables, ScrubStatus scrub) {
         DROPPED
     }
 
-    public boolean hasDamagedTables() {
+    public boolean hasCorruptTables() {
         return tables != TableState.INTACT;
     }
 
     /// Whether any corruption is not repaired yet.
     public boolean isCorrupt() {
-        return hasDamagedTables() && tables != TableState.DROPPED || scrub.hasCorruptFile();
+        return hasCorruptTables() && tables != TableState.DROPPED || scrub.hasCorruptFile();
     }
 
     /// Returns what an operator should know, one sentence each.

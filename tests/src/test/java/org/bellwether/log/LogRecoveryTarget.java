@@ -26,15 +26,16 @@ public final class LogRecoveryTarget implements FuzzTarget {
     private static final int PREVIOUS_CHECKSUM = 64;
     private static final int MEMBERSHIP_LENGTH = 88;
 
-    private record LogFile(HeapDisk folder, String name) {}
+    private record LogFile(HeapDisk directory, String name) {}
 
     private final List<LogFile> files = new ArrayList<>();
 
     public LogRecoveryTarget() {
         try {
-            for (var folder : List.of(folder(false), folder(true), restartingFolder())) {
-                for (var name : folder.names())
-                    files.add(new LogFile(folder, name));
+            for (var directory : List.of(directory(false), directory(true),
+                    restartingDirectory())) {
+                for (var name : directory.names())
+                    files.add(new LogFile(directory, name));
             }
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -42,7 +43,7 @@ public final class LogRecoveryTarget implements FuzzTarget {
     }
 
     /// Returns a log with two segments, or only the second one.
-    private static HeapDisk folder(boolean compacted) throws IOException {
+    private static HeapDisk directory(boolean compacted) throws IOException {
         var disk = new HeapDisk();
         SegmentedLog.create(disk, CONFIG, IDENTITY, entry(0, 1, Entry.Kind.MEMBERSHIP, 20));
         try (var log = new SegmentedLog(disk, CONFIG, IDENTITY)) {
@@ -60,8 +61,8 @@ public final class LogRecoveryTarget implements FuzzTarget {
     }
 
     /// Returns a log whose node crashed before it replaced the segments by an empty one.
-    private static HeapDisk restartingFolder() throws IOException {
-        var disk = folder(false);
+    private static HeapDisk restartingDirectory() throws IOException {
+        var disk = directory(false);
         new LogBase(IDENTITY, new Position(2, 9), 4 * Disk.BLOCK_BYTES, 0,
                 entry(2, 5, Entry.Kind.MEMBERSHIP, 11), entry(0, 1, Entry.Kind.MEMBERSHIP, 20),
                 true)
@@ -81,7 +82,7 @@ public final class LogRecoveryTarget implements FuzzTarget {
         var examples = new ArrayList<byte[]>();
         for (int i = 0; i < files.size(); i++) {
             var file = files.get(i);
-            var content = file.folder.get(file.name);
+            var content = file.directory.get(file.name);
             int end = file.name.equals(BallotFile.NAME) ? BallotSlot.BYTES : content.length;
             while (SegmentHeader.isName(file.name) && content[end - 1] == 0)
                 end--;
@@ -136,7 +137,7 @@ public final class LogRecoveryTarget implements FuzzTarget {
     @Override
     public boolean accepts(byte[] input) throws IOException {
         if (input.length < Long.BYTES) return false;
-        var disk = selected(input).folder.copy();
+        var disk = selected(input).directory.copy();
         disk.put(selected(input).name, content(input));
         try {
             LogCheck.run(disk);

@@ -59,16 +59,16 @@ record CrashedNode(Map<String, byte[]> log, Map<String, byte[]> tables,
         return new Run(seed, alone ? 1 : 3).run();
     }
 
-    /// Writes the files as the data folder of a node.
+    /// Writes the files as the data directory of a node.
     void export(Path dir) throws IOException {
         write(log, dir.resolve("log"));
         if (!tables.isEmpty()) write(tables, dir.resolve("tables"));
     }
 
-    private static void write(Map<String, byte[]> files, Path folder) throws IOException {
-        Files.createDirectories(folder);
+    private static void write(Map<String, byte[]> files, Path directory) throws IOException {
+        Files.createDirectories(directory);
         for (var file : files.entrySet())
-            Files.write(folder.resolve(file.getKey()), file.getValue());
+            Files.write(directory.resolve(file.getKey()), file.getValue());
     }
 
     private static final class Run {

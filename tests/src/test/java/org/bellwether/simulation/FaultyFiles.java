@@ -94,10 +94,10 @@ final class FaultyFiles extends FileSystemProvider implements AutoCloseable {
     }
 
     @Override
-    public DirectoryStream<Path> newDirectoryStream(Path folder,
+    public DirectoryStream<Path> newDirectoryStream(Path directory,
             DirectoryStream.Filter<? super Path> filter) throws IOException {
-        operation("list " + folder);
-        var stream = real.newDirectoryStream(real(folder), each -> filter.accept(path(each)));
+        operation("list " + directory);
+        var stream = real.newDirectoryStream(real(directory), each -> filter.accept(path(each)));
         return new DirectoryStream<>() {
             @Override
             public Iterator<Path> iterator() {
@@ -123,9 +123,9 @@ final class FaultyFiles extends FileSystemProvider implements AutoCloseable {
     }
 
     @Override
-    public void createDirectory(Path folder, FileAttribute<?>... attributes) throws IOException {
-        if (!Files.exists(real(folder))) operation("make " + folder);
-        real.createDirectory(real(folder), attributes);
+    public void createDirectory(Path directory, FileAttribute<?>... attributes) throws IOException {
+        if (!Files.exists(real(directory))) operation("make " + directory);
+        real.createDirectory(real(directory), attributes);
     }
 
     @Override

@@ -76,7 +76,7 @@ public final class TableFormatTarget implements FuzzTarget {
             file.putInt(at + Integer.BYTES, crc(rows));
             try {
                 new SliceDecoder(sum).decode(rows);
-            } catch (RuntimeException damaged) {
+            } catch (RuntimeException corrupt) {
                 break; // The decoder meets the same exception.
             }
             at = start + length;

@@ -43,7 +43,7 @@ public record BackupSchedule(ArchiveLocation to, @Nullable Path keyFile, Duratio
             throw new IllegalArgumentException(
                     "a path has at most " + PATH_CHARS_MAX + " characters");
         var location = ArchiveLocation.parse(to);
-        if (location instanceof ArchiveLocation.Folder) absolute("the directory", to);
+        if (location instanceof ArchiveLocation.Directory) absolute("the directory", to);
         var schedule = new BackupSchedule(location,
                 keyFile.isEmpty() ? null : absolute("the key file", keyFile),
                 parseDuration("every", fields.getOrDefault("every", "1d")),

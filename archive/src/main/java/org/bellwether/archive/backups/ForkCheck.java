@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.ClusterArchive;
-import org.bellwether.archive.backups.format.DamagedObjectException;
+import org.bellwether.archive.backups.format.CorruptObjectException;
 import org.bellwether.archive.backups.format.LogPart;
 import org.bellwether.archive.backups.format.WrongKeyException;
 import org.bellwether.raft.Entry;
@@ -67,7 +67,7 @@ final class ForkCheck {
             archive.read(part,
                     entry -> differs[0] = !entry.equals(own) || crcOf(entry) != crcOf(own));
             return differs[0];
-        } catch (DamagedObjectException | WrongKeyException provesNothing) {
+        } catch (CorruptObjectException | WrongKeyException provesNothing) {
             return false;
         }
     }

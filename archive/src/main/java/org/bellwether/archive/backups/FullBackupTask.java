@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Objects;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.format.ClusterArchive;
-import org.bellwether.archive.backups.format.DamagedObjectException;
+import org.bellwether.archive.backups.format.CorruptObjectException;
 import org.bellwether.archive.backups.format.FullBackup;
 import org.bellwether.archive.backups.format.WrongKeyException;
 import org.bellwether.archive.backups.store.Deletions;
@@ -126,7 +126,7 @@ final class FullBackupTask extends UploadTask {
             return false;
         } catch (WrongKeyException ofEarlierSchedule) {
             return false;
-        } catch (DamagedObjectException corrupt) {
+        } catch (CorruptObjectException corrupt) {
             log.warn("older backups are kept, because {}", corrupt.getMessage());
             return true;
         }

@@ -16,7 +16,7 @@ import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.ArchiveObject;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.ClusterArchive.Defect;
-import org.bellwether.archive.backups.format.DamagedObjectException;
+import org.bellwether.archive.backups.format.CorruptObjectException;
 import org.bellwether.archive.backups.format.LogPart;
 import org.bellwether.archive.backups.format.WrongKeyException;
 import org.bellwether.raft.Entry;
@@ -125,7 +125,7 @@ final class RestorePlanner {
             if (chain == null) throw new IOException(explainFailure());
             try {
                 return new Plan(chain, archive.headOf(chain.base()));
-            } catch (DamagedObjectException | WrongKeyException unreadable) {
+            } catch (CorruptObjectException | WrongKeyException unreadable) {
                 avoid(chain.base(), Defect.of(unreadable));
             }
         }

@@ -29,7 +29,7 @@ final class UploaderNode implements EntrySource {
     /// For a read or a write of the note.
     static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration ANSWER_MAX = Duration.ofMinutes(1);
-    /// An open backup keeps all replaced values, so it must not wait for a hanging folder.
+    /// An open backup keeps all replaced values, so it must not wait for a hanging directory.
     private static final Duration STALL_MAX = Duration.ofMinutes(15);
 
     private final KeyValueStore store;

@@ -11,6 +11,6 @@ import org.bellwether.archive.resp.Endpoint;
 /// @param excluded patterns of keys that are left out
 /// @param flushes  whether the cluster's keys may be deleted first
 /// @param scans    whether the source is scanned, although it may allow `PSYNC`
-/// @param spool    the folder for what has arrived and is not written yet
+/// @param spool    the directory for what has arrived and is not written yet
 public record ImportOptions(List<Endpoint> cluster, List<Bytes> excluded, boolean flushes,
         boolean scans, Path spool) {}

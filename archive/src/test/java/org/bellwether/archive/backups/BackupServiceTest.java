@@ -198,7 +198,7 @@ class BackupServiceTest {
         put("last");
         runFinalUpload(OptionalLong.empty());
         assertRestored("first", "last");
-        try (var objects = new ArchiveLocation.Folder(location).open()) {
+        try (var objects = new ArchiveLocation.Directory(location).open()) {
             var end = new ClusterArchive(objects, onLoop(() -> store.cluster().id()), null).list()
                     .end();
             assertTrue(end.millis() <= onLoop(store::clusterMillis), end::toString);
@@ -290,7 +290,8 @@ class BackupServiceTest {
     private Set<String> missingOf(String... keys) throws IOException {
         var missing = new TreeSet<>(List.of(keys));
         try (var point = RestorePoint.find(
-                new RestorePoint.Wish(new ArchiveLocation.Folder(location), null, null, null, null),
+                new RestorePoint.Wish(new ArchiveLocation.Directory(location), null, null, null,
+                        null),
                 _ -> 0)) {
             point.readRows((key, _) -> missing.remove(key.toUtf8()));
             point.readEntries(entry -> missing.removeAll(keysPutBy(entry)));

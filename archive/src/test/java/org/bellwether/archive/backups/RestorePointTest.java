@@ -17,7 +17,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
 import org.bellwether.archive.backups.format.ArchiveObject;
 import org.bellwether.archive.backups.format.ClusterArchive;
-import org.bellwether.archive.backups.format.DamagedObjectException;
+import org.bellwether.archive.backups.format.CorruptObjectException;
 import org.bellwether.archive.backups.format.FullBackup;
 import org.bellwether.archive.backups.format.LogPart;
 import org.bellwether.archive.backups.store.ArchiveLocation;
@@ -61,7 +61,7 @@ class RestorePointTest {
 
     @BeforeEach
     void upload() throws IOException {
-        try (var objects = new ArchiveLocation.Folder(dir).open();
+        try (var objects = new ArchiveLocation.Directory(dir).open();
                 var storage = new MemoryStorage();
                 var view = storage.view()) {
             var archive = new ClusterArchive(objects, CLUSTER, null);
@@ -198,7 +198,7 @@ class RestorePointTest {
 
     private String restore(@Nullable Instant at, @Nullable Long last) throws IOException {
         try (var point = RestorePoint.find(
-                new RestorePoint.Wish(new ArchiveLocation.Folder(dir), null, at, last, null),
+                new RestorePoint.Wish(new ArchiveLocation.Directory(dir), null, at, last, null),
                 this::dateOf)) {
             while (true) {
                 var indexes = new StringBuilder().append(point.head().metadata().appliedIndex());
@@ -206,7 +206,7 @@ class RestorePointTest {
                     point.readRows((_, _) -> {});
                     point.readEntries(entry -> indexes.append(' ').append(entry.index()));
                     return indexes.toString();
-                } catch (DamagedObjectException corrupt) {
+                } catch (CorruptObjectException corrupt) {
                     assertTrue(point.avoidUnreadable());
                 }
             }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Bytes;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.redis.RedisCommands;
@@ -55,8 +55,8 @@ public class ApplyBenchmark {
     private String storageKind = "";
 
     private final List<byte[]> payloads = new ArrayList<>();
-    private Path folder = Path.of("");
-    private @Nullable FolderDisk disk;
+    private Path directory = Path.of("");
+    private @Nullable DirectoryDisk disk;
     private @Nullable Storage storage;
     private @Nullable Machine machine;
     private long index;
@@ -73,14 +73,14 @@ public class ApplyBenchmark {
 
     @Setup(Level.Iteration)
     public void open() throws Exception {
-        folder = Files.createTempDirectory("bellwether-micro");
+        directory = Files.createTempDirectory("bellwether-micro");
         Storage opened;
         if (storageKind.equals("memory")) {
-            var tables = new FolderDisk(folder);
+            var tables = new DirectoryDisk(directory);
             disk = tables;
             opened = new MemoryStorage(tables);
         } else {
-            opened = RocksStorage.open(folder, RocksConfig.DEFAULT);
+            opened = RocksStorage.open(directory, RocksConfig.DEFAULT);
         }
         storage = opened;
         machine = new Machine(opened, RedisCommands.ALL);
@@ -97,7 +97,7 @@ public class ApplyBenchmark {
     public void close() throws IOException {
         if (storage != null) storage.close();
         if (disk != null) disk.close();
-        try (var all = Files.walk(folder)) {
+        try (var all = Files.walk(directory)) {
             for (var path : all.sorted(Comparator.reverseOrder()).toList())
                 Files.delete(path);
         }

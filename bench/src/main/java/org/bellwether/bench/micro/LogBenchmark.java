@@ -12,7 +12,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -41,17 +41,17 @@ public class LogBenchmark {
     @Param({"150", "7500"})
     private int entryBytes;
 
-    private Path folder = Path.of("");
-    private @Nullable FolderDisk disk;
+    private Path directory = Path.of("");
+    private @Nullable DirectoryDisk disk;
     private @Nullable SegmentedLog log;
     private byte[] payload = {};
     private long index;
 
     @Setup(Level.Iteration)
     public void open() throws Exception {
-        // Not in the temporary folder, which may be in memory.
-        folder = Files.createTempDirectory(Path.of(System.getProperty("user.dir")), "micro-log");
-        var files = new FolderDisk(folder);
+        // Not in the temporary directory, which may be in memory.
+        directory = Files.createTempDirectory(Path.of(System.getProperty("user.dir")), "micro-log");
+        var files = new DirectoryDisk(directory);
         var self = new NodeId(new UUID(1, 1));
         var identity = new Identity(self, new ClusterId(new UUID(1, 2)));
         var bootstrap = new Membership(identity.cluster(), List.of(new Member(self, "n1", true,
@@ -69,7 +69,7 @@ public class LogBenchmark {
     public void close() throws IOException {
         if (log != null) log.close();
         if (disk != null) disk.close();
-        try (var all = Files.walk(folder)) {
+        try (var all = Files.walk(directory)) {
             for (var path : all.sorted(Comparator.reverseOrder()).toList())
                 Files.delete(path);
         }

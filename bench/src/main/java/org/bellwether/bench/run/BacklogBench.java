@@ -54,7 +54,7 @@ final class BacklogBench {
         this.launcher = launcher;
         this.nodes = new BellNodes(launcher, options.home(), MEMORY_LIMIT);
         this.disk = new DiskSpaceWatch(IntStream.range(0, 3).mapToObj(nodes::dirOf).toList());
-        this.backups = launcher.newFolder();
+        this.backups = launcher.newDirectory();
     }
 
     static void measure(RunOptions options, Launcher launcher, ResultPage page) throws IOException {

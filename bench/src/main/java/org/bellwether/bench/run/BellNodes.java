@@ -18,7 +18,7 @@ final class BellNodes {
 
     private final Launcher launcher;
     private final Path bell;
-    private final Path folder;
+    private final Path directory;
     private String memoryLimit;
     private final int http;
     private final int resp;
@@ -40,7 +40,7 @@ final class BellNodes {
         this.memoryLimit = memoryLimit;
         this.launcher = launcher;
         this.bell = checkout.resolve("bell");
-        this.folder = launcher.newFolder();
+        this.directory = launcher.newDirectory();
         this.http = launcher.newPorts();
         this.resp = launcher.newPorts();
         this.peer = launcher.newPorts();
@@ -181,7 +181,7 @@ final class BellNodes {
     }
 
     Path dirOf(int node) {
-        return folder.resolve("n" + node);
+        return directory.resolve("n" + node);
     }
 
     int httpPort() {

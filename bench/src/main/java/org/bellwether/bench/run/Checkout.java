@@ -27,7 +27,7 @@ record Checkout(String name, Path directory) {
         var commits = Files.createDirectories(home.resolve("bench/target/commits"));
         var directory = commits.resolve(commit);
         if (!Files.exists(directory)) {
-            var archive = launcher.newFolder().resolve("commit.tar");
+            var archive = launcher.newDirectory().resolve("commit.tar");
             var unpacked = Files.createTempDirectory(commits, "unpacking-");
             launcher.run("git", "-C", home, "archive", "-o", archive, commit);
             launcher.run("tar", "-C", unpacked, "-xf", archive);

@@ -20,10 +20,10 @@ final class FsyncDelay {
     private final Path delayFile;
 
     FsyncDelay(Launcher launcher, Duration delay) {
-        var folder = launcher.newFolder();
-        var source = folder.resolve("fsync-delay.c");
-        this.library = folder.resolve("fsync-delay.so");
-        this.delayFile = folder.resolve("delay");
+        var directory = launcher.newDirectory();
+        var source = directory.resolve("fsync-delay.c");
+        this.library = directory.resolve("fsync-delay.so");
+        this.delayFile = directory.resolve("delay");
         try (var text = FsyncDelay.class.getResourceAsStream("/fsync-delay.c")) {
             Files.copy(Objects.requireNonNull(text), source);
         } catch (IOException failed) {

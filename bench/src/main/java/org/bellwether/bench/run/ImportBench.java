@@ -31,7 +31,7 @@ final class ImportBench {
         var cluster = nodes.startAll("the cluster");
         var bell = List.of(options.home().resolve("bell"), "import");
         var node = List.of("--node", "127.0.0.1:" + nodes.httpPort(), "--spool",
-                launcher.newFolder());
+                launcher.newDirectory());
         double ofImport = secondsOf(() -> awaitOutput(
                 launcher.start(bell, "redis://127.0.0.1:" + source.port(), node),
                 "the cluster follows"));

@@ -19,13 +19,13 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Starts the programs of one part of the run, each with a log in a folder of its own. Closing it ends
-/// them and deletes the folder.
+/// Starts the programs of one part of the run, each with a log in a directory of its own. Closing it ends
+/// them and deletes the directory.
 final class Launcher implements AutoCloseable {
     private static final Duration HANG = Duration.ofMinutes(5);
     private static final int PORTS_PER_BLOCK = 4;
 
-    private final Path folder;
+    private final Path dir;
     private final List<Process> started = Collections.synchronizedList(new ArrayList<>());
     private final Thread onInterrupt = new Thread(this::cleanUp);
     /// Below the ports that the system gives to clients.
@@ -33,7 +33,7 @@ final class Launcher implements AutoCloseable {
 
     Launcher(Path parent) {
         try {
-            this.folder = Files.createTempDirectory(Files.createDirectories(parent), "run-");
+            this.dir = Files.createTempDirectory(Files.createDirectories(parent), "run-");
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -45,10 +45,10 @@ final class Launcher implements AutoCloseable {
                 .anyMatch(each -> Files.isExecutable(Path.of(each, program)));
     }
 
-    /// Returns a new, empty folder.
-    Path newFolder() {
+    /// Returns a new, empty directory.
+    Path newDirectory() {
         try {
-            return Files.createTempDirectory(folder, "data-");
+            return Files.createTempDirectory(dir, "data-");
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -84,7 +84,7 @@ final class Launcher implements AutoCloseable {
     /// @param words a list among them stands for its elements
     Program start(Object... words) {
         try {
-            var log = Files.createTempFile(folder, "output-", ".log");
+            var log = Files.createTempFile(dir, "output-", ".log");
             var builder = builder(words).redirectErrorStream(true).redirectOutput(log.toFile());
             return new Program(launch(builder), log);
         } catch (IOException failed) {
@@ -101,7 +101,7 @@ final class Launcher implements AutoCloseable {
         var builder = new ProcessBuilder(flatten(List.of(words)).toList());
         // Each checkout chooses the flags of its own nodes.
         builder.environment().remove("BELLWETHER_NODE_FLAGS");
-        return builder.directory(folder.toFile());
+        return builder.directory(dir.toFile());
     }
 
     private Process launch(ProcessBuilder builder) throws IOException {
@@ -137,7 +137,7 @@ final class Launcher implements AutoCloseable {
     /// Copies the output of all programs so far, in place of an earlier copy.
     void saveOutput(Path file) throws IOException {
         try (var all = Files.newOutputStream(file);
-                var logs = Files.newDirectoryStream(folder, "output-*.log")) {
+                var logs = Files.newDirectoryStream(dir, "output-*.log")) {
             for (var log : logs) {
                 all.write(("== " + log.getFileName() + "\n").getBytes(ISO_8859_1));
                 Files.copy(log, all);
@@ -157,11 +157,11 @@ final class Launcher implements AutoCloseable {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().onExit().join();
         }
-        try (var files = Files.walk(folder)) {
+        try (var files = Files.walk(dir)) {
             for (var file : files.sorted(Comparator.reverseOrder()).toList())
                 Files.delete(file);
         } catch (IOException failed) {
-            System.err.println("cannot delete " + folder + ": " + failed);
+            System.err.println("cannot delete " + dir + ": " + failed);
         }
     }
 }

@@ -39,9 +39,9 @@ final class Peers {
     /// @param program `redis-server` or `valkey-server`
     /// @param sync    the value of `appendfsync`
     ServerGroup deployedRedis(String name, String program, String sync) {
-        var folder = launcher.newFolder();
-        var key = folder.resolve("key.pem");
-        var certificate = folder.resolve("certificate.pem");
+        var directory = launcher.newDirectory();
+        var key = directory.resolve("key.pem");
+        var certificate = directory.resolve("certificate.pem");
         launcher.run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
                 "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=redis", "-addext",
                 "subjectAltName=IP:" + HOST, "-keyout", key, "-out", certificate);
@@ -74,7 +74,7 @@ final class Peers {
                 i -> i == 0 ? List.of(primaryDisk.prefix(), command) : command, null);
         int port = launcher.newPorts();
         for (int i = 0; i < 3; i++) {
-            var config = Files.writeString(launcher.newFolder().resolve("sentinel.conf"), """
+            var config = Files.writeString(launcher.newDirectory().resolve("sentinel.conf"), """
                     sentinel monitor mymaster %s %d 2
                     sentinel down-after-milliseconds mymaster 1000
                     """.formatted(HOST, servers.port()));
@@ -90,7 +90,7 @@ final class Peers {
     ServerGroup loneRedis(String name) {
         int port = launcher.newPorts();
         var server = launcher.start("redis-server", "--save", "", "--repl-diskless-sync-delay", "0",
-                "--port", port, "--bind", HOST, "--dir", launcher.newFolder());
+                "--port", port, "--bind", HOST, "--dir", launcher.newDirectory());
         Polling.await(name, START_MAX, () -> RedisLine.answers(port, "PING").startsWith("+"));
         return new ServerGroup(name, port, List.of(server.process()), false);
     }
@@ -102,7 +102,7 @@ final class Peers {
         for (int i = 0; i < 3; i++) {
             int own = port + i;
             processes.add(launcher.start(command.apply(i), login == null ? "--port" : "--tls-port",
-                    own, "--bind", HOST, "--dir", launcher.newFolder()).process());
+                    own, "--bind", HOST, "--dir", launcher.newDirectory()).process());
             var first = i == 0
                     ? new String[]{"PING"}
                     : new String[]{"SLAVEOF", HOST, Integer.toString(port)};
@@ -123,7 +123,7 @@ final class Peers {
                 .collect(Collectors.joining(","));
         var nodes = IntStream.range(0, 3)
                 .mapToObj(i -> launcher.start("etcd", "--name", "e" + i, "--data-dir",
-                        launcher.newFolder(), "--listen-client-urls", url(client + i),
+                        launcher.newDirectory(), "--listen-client-urls", url(client + i),
                         "--advertise-client-urls", url(client + i), "--listen-peer-urls",
                         url(peer + i), "--initial-advertise-peer-urls", url(peer + i),
                         "--initial-cluster", cluster))

@@ -36,15 +36,15 @@ final class ResultPage {
     }
 
     /// Replaces the sections that have all their figures, and keeps the others as they are in the
-    /// folder's page. Returns that file.
-    Path write(Path folder) throws IOException {
-        var file = Files.createDirectories(folder).resolve("RESULTS.md");
+    /// directory's page. Returns that file.
+    Path write(Path directory) throws IOException {
+        var file = Files.createDirectories(directory).resolve("RESULTS.md");
         var earlier = sectionsOf(Files.exists(file) ? Files.readString(file) : "");
         var sections = new ArrayList<String>();
         sectionsOf(template()).forEach((heading, text) -> fill(text)
                 .or(() -> Optional.ofNullable(earlier.get(heading))).ifPresent(sections::add));
         for (var chart : charts.entrySet())
-            Files.writeString(folder.resolve(chart.getKey()), chart.getValue());
+            Files.writeString(directory.resolve(chart.getKey()), chart.getValue());
         return Files.writeString(file, String.join("\n\n", sections) + "\n");
     }
 

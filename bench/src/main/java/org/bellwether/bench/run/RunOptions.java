@@ -115,8 +115,8 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
                 number(given, "--rounds", compares ? 6 : 5),
                 Duration.ofSeconds(number(given, "--seconds", 2)),
                 number(given, "--keys", compares ? RedisLoads.KEYS : 10_000_000),
-                folder(given, "--dir", home.resolve("data/bench")),
-                folder(given, "--out", home.resolve(only == null ? "bench" : "bench/target")));
+                directory(given, "--dir", home.resolve("data/bench")),
+                directory(given, "--out", home.resolve(only == null ? "bench" : "bench/target")));
     }
 
     private static List<String> loads(String names) {
@@ -152,7 +152,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
         throw new IllegalArgumentException(name + " takes a positive number, not " + text);
     }
 
-    private static Path folder(Map<String, String> given, String name, Path usual) {
+    private static Path directory(Map<String, String> given, String name, Path usual) {
         return Path.of(given.getOrDefault(name, usual.toString())).toAbsolutePath();
     }
 }

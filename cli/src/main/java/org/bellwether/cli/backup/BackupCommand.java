@@ -14,9 +14,9 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.ProgressBar;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.BackupFile;
-import org.bellwether.server.folder.FolderOwner;
-import org.bellwether.server.offline.FolderBackup;
+import org.bellwether.server.directory.BackupFile;
+import org.bellwether.server.directory.DirectoryOwner;
+import org.bellwether.server.offline.DirectoryBackup;
 import org.bellwether.server.offline.PartialBackup;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -70,15 +70,15 @@ public final class BackupCommand implements Runnable {
             } else if (partial) {
                 savePartially(dir);
             } else {
-                try (var _ = FolderOwner.keep(dir)) {
-                    System.out.println(describe(FolderBackup.write(dir, file,
+                try (var _ = DirectoryOwner.keep(dir)) {
+                    System.out.println(describe(DirectoryBackup.write(dir, file,
                             warning -> System.err.println("bell: warning: " + warning))));
                 }
             }
         } catch (StartException refused) {
             throw new Failure(Exit.USAGE, FailureReason.of(refused));
         } catch (IOException failed) {
-            // A wrong file name is a usage error. A full disk or a damaged file is not.
+            // A wrong file name is a usage error. A full disk or a corrupt file is not.
             throw new Failure(FailureReason.isWrongName(failed)
                     ? Exit.USAGE
                     : Exit.UNAVAILABLE,
@@ -89,7 +89,7 @@ public final class BackupCommand implements Runnable {
 
     private void savePartially(Path node) throws StartException {
         var losses = new LossPrinter();
-        try (var _ = FolderOwner.keep(node)) {
+        try (var _ = DirectoryOwner.keep(node)) {
             var done = PartialBackup.write(node, file, losses);
             System.out.println(describe(done.backup()));
             if (!done.isComplete()) {
@@ -106,8 +106,8 @@ public final class BackupCommand implements Runnable {
     private static BackupFile.Summary verify(Path file) throws IOException {
         try {
             return BackupFile.check(file);
-        } catch (BackupFile.DamagedException damaged) {
-            throw new Failure(Exit.NO, "corrupt backup " + file + ": " + damaged.what());
+        } catch (BackupFile.CorruptionException corrupt) {
+            throw new Failure(Exit.NO, "corrupt backup " + file + ": " + corrupt.what());
         }
     }
 
@@ -123,9 +123,9 @@ public final class BackupCommand implements Runnable {
             progress.done();
             System.out.println(describe(summary) + ", from " + stream.node());
             warnIfStale(stream);
-        } catch (BackupFile.DamagedException damaged) {
+        } catch (BackupFile.CorruptionException corrupt) {
             throw new Failure(Exit.UNAVAILABLE, "no backup: the data from " + stream.node()
-                    + " is corrupt: " + damaged.what());
+                    + " is corrupt: " + corrupt.what());
         }
     }
 

@@ -156,7 +156,7 @@ public final class BackupsCommand implements Runnable {
                 else if (value != null) fields.put(name, value.toString());
             };
             put.accept("to",
-                    location instanceof ArchiveLocation.Folder(var path) ? path : location);
+                    location instanceof ArchiveLocation.Directory(var path) ? path : location);
             put.accept("key_file", keyFile);
             put.accept("every", every);
             put.accept("at", at);

@@ -8,8 +8,8 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.Printable;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.FolderOwner;
-import org.bellwether.server.offline.FolderCheck;
+import org.bellwether.server.directory.DirectoryOwner;
+import org.bellwether.server.offline.DirectoryCheck;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -23,8 +23,8 @@ public final class CheckCommand implements Runnable {
 
     @Override
     public void run() {
-        try (var _ = FolderOwner.keep(dir)) {
-            var report = FolderCheck.run(dir);
+        try (var _ = DirectoryOwner.keep(dir)) {
+            var report = DirectoryCheck.run(dir);
             var findings = new ArrayList<>(report.findings());
             findings.addAll(RedisVolumeCheck.findingsIn(dir));
             System.out.println(report.summary());

@@ -3,14 +3,14 @@ package org.bellwether.cli.backup;
 import java.nio.file.Path;
 import org.bellwether.cli.options.ImageVolumes;
 import org.bellwether.text.Shell;
-import org.bellwether.server.folder.FolderOwner;
+import org.bellwether.server.directory.DirectoryOwner;
 
 /// Tells the operator how to start the node that a command has made.
 final class NextStep {
     private NextStep() {}
 
     /// @param options further options of `bell serve`, each after a space
-    static String start(Path dir, FolderOwner owner, String options) {
+    static String start(Path dir, DirectoryOwner owner, String options) {
         if (ImageVolumes.of(System.getenv()) != null)
             return "start its service, as in: docker compose up -d";
         var user = owner.user();

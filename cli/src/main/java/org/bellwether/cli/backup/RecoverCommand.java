@@ -20,7 +20,7 @@ import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.FolderOwner;
+import org.bellwether.server.directory.DirectoryOwner;
 import org.bellwether.server.offline.ClusterRecovery;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -74,7 +74,7 @@ public final class RecoverCommand implements Runnable {
             throw new Failure(Exit.USAGE, "give both --advertise-http and --advertise-peer");
         if (cluster == null && !wait.isZero())
             throw new Failure(Exit.USAGE, "--wait needs --cluster");
-        try (var owner = FolderOwner.keep(dir)) {
+        try (var owner = DirectoryOwner.keep(dir)) {
             if (cluster != null && !new ClusterId(cluster).equals(ClusterRecovery.clusterOf(dir))) {
                 System.out.println(
                         dir + " has no node of cluster " + cluster + "; nothing was changed");
@@ -111,13 +111,13 @@ public final class RecoverCommand implements Runnable {
         return false;
     }
 
-    private void recoverCopy(PublicAddresses at, FolderOwner owner) throws StartException {
+    private void recoverCopy(PublicAddresses at, DirectoryOwner owner) throws StartException {
         report(ClusterRecovery.recover(dir, storage, at));
         System.out.println("the original cluster is not affected; this one has its users and CA");
         System.out.println(NextStep.start(dir, owner, ""));
     }
 
-    private void recoverInPlace(FolderOwner owner) throws StartException {
+    private void recoverInPlace(DirectoryOwner owner) throws StartException {
         var done = ClusterRecovery.recover(dir, storage);
         report(done);
         System.out.println(

@@ -21,9 +21,9 @@ import org.bellwether.cli.terminal.ProgressBar;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.BackupFile;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.FolderOwner;
+import org.bellwether.server.directory.BackupFile;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.DirectoryOwner;
 import org.bellwether.server.offline.BackupRestore;
 import org.bellwether.server.offline.BackupRestore.NewCluster;
 import org.bellwether.server.offline.RestoreSource;
@@ -128,7 +128,7 @@ public final class RestoreCommand implements Runnable {
 
     private void restore(RestoreSource source, long rows) throws IOException, StartException {
         var authority = withoutUsers ? null : SecretFiles.findAuthority(caKeyFile, System.getenv());
-        try (var owner = FolderOwner.keepOrCreate(dir)) {
+        try (var owner = DirectoryOwner.keepOrCreate(dir)) {
             var progress = new ProgressBar("restore", rows, "rows");
             var config = advertise.of(new ServerConfig(dir, http, peer, insecure)).withStorage(
                     storage == null ? StorageKind.ROCKSDB : storage);
@@ -172,8 +172,8 @@ public final class RestoreCommand implements Runnable {
                         : "a new CA, because a backup without encryption lacks the CA's key");
     }
 
-    /// A failed restore does not tell a damaged backup from a full disk. The backup is read again, so that a good one is
-    /// not reported as damaged.
+    /// A failed restore does not tell a corrupt backup from a full disk. The backup is read again, so that a good one is
+    /// not reported as corrupt.
     private static boolean isGood(Path backup, StartException refused) {
         boolean whileReading = refused.getCause() instanceof IOException failed
                 && failed.getCause() != null;
@@ -181,7 +181,7 @@ public final class RestoreCommand implements Runnable {
         try {
             BackupFile.check(backup);
             return true;
-        } catch (IOException damaged) {
+        } catch (IOException corrupt) {
             return false;
         }
     }

@@ -19,10 +19,10 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.text.Shell;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.frontend.tls.Certificates;
-import org.bellwether.server.folder.AccessFiles;
-import org.bellwether.server.folder.AtomicFile;
+import org.bellwether.server.directory.AccessFiles;
+import org.bellwether.server.directory.AtomicFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,7 +64,7 @@ public final class CaCommand {
                     ? SecretFiles.readAuthority(key)
                     : Certificates.createAuthority(System.currentTimeMillis());
             try {
-                Folders.create(dir);
+                Directories.create(dir);
                 if (!keeps) AtomicFile.replace(key, authority.secretPem().getBytes(US_ASCII));
                 if (!Files.exists(certificate))
                     AccessFiles.writeCertificates(certificate, authority.certificatePem());

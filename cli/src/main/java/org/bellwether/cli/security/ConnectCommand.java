@@ -15,7 +15,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.security.User;
 import org.bellwether.frontend.tls.InitialSecurity;
-import org.bellwether.server.folder.AccessFiles;
+import org.bellwether.server.directory.AccessFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

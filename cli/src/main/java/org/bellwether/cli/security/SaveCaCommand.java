@@ -14,8 +14,8 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.AtomicFile;
-import org.bellwether.server.folder.FolderOwner;
+import org.bellwether.server.directory.AtomicFile;
+import org.bellwether.server.directory.DirectoryOwner;
 import org.bellwether.server.offline.ClusterRecovery;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -58,7 +58,7 @@ final class SaveCaCommand implements Callable<Integer> {
     }
 
     private static String readFrom(Path dir) throws StartException {
-        try (var _ = FolderOwner.keep(dir)) {
+        try (var _ = DirectoryOwner.keep(dir)) {
             var settings = SecuritySettings.of(ClusterRecovery.securityIn(dir));
             if (settings == null)
                 throw new Failure(Exit.NO, dir + " holds an insecure cluster, which has no CA");

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.cli.terminal.Printable;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.server.LocalServers;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
@@ -112,7 +112,7 @@ final class CorruptNode {
         var saved = root.resolve("saved");
         copy(dir.resolve("tables"), saved);
         write(tag);
-        Folders.delete(dir.resolve("tables"));
+        Directories.delete(dir.resolve("tables"));
         Files.move(saved, dir.resolve("tables"));
     }
 

@@ -23,9 +23,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Tables;
+import org.bellwether.server.directory.Tables;
 import org.bellwether.storage.TableChecksum;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -123,9 +123,9 @@ class PartialBackupTest {
         node.write("first");
         node.dropLog();
         node.writeToLog("tail");
-        Folders.delete(largestIn(node.dir));
+        Directories.delete(largestIn(node.dir));
         assertTrue(save(node, Exit.NO).keys().containsKey("database 0, key 'string:1501'"));
-        Folders.delete(node.dir.resolve("tables"));
+        Directories.delete(node.dir.resolve("tables"));
         save(node, Exit.NO).assertSays("keys from the first to the last");
     }
 
@@ -155,7 +155,7 @@ class PartialBackupTest {
             client.call("SET", "lost", "needle");
             client.call("SET", "later", "x");
         });
-        Folders.delete(node.dir.resolve("tables"));
+        Directories.delete(node.dir.resolve("tables"));
         Files.move(tables, node.dir.resolve("tables"));
         var segment = filesIn(node.dir, "log-.*").getLast();
         flipAt(segment, "needle");
@@ -167,7 +167,7 @@ class PartialBackupTest {
         saved.assertSays("corrupt: log/ballot");
         assertEquals(before, saved.keys());
 
-        Folders.delete(node.dir.resolve("log"));
+        Directories.delete(node.dir.resolve("log"));
         node.truth = Map.of();
         assertTrue(Typed.run(Exit.NO, "backup", root + "/b", "--dir", node.dir.toString(),
                 "--partial").contains("may be lost"));

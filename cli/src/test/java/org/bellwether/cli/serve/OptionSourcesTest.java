@@ -121,7 +121,7 @@ class OptionSourcesTest {
     }
 
     @Test
-    void dataInAFolderWithTheWrittenNameIsNotLeftBehind() throws IOException {
+    void dataInADirectoryWithTheWrittenNameIsNotLeftBehind() throws IOException {
         // With its quotes, the name is relative to the working directory.
         var name = dir.getFileName().toString();
         var written = Path.of('"' + name + '"');

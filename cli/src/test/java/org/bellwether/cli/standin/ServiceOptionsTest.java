@@ -18,10 +18,10 @@ import java.util.Map;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
-import org.bellwether.cli.options.DataFolders;
+import org.bellwether.cli.options.DataDirectories;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.security.PortPassword;
-import org.bellwether.server.folder.AccessFiles;
+import org.bellwether.server.directory.AccessFiles;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -167,7 +167,7 @@ class ServiceOptionsTest {
         mount(point);
         assertEquals(root.resolve(dir), start().files().dir());
         serveIn(root.resolve(dir));
-        assertEquals(start().nodeDir(), DataFolders.ofNode(variables));
+        assertEquals(start().nodeDir(), DataDirectories.ofNode(variables));
 
         variables.remove("BELL_IMAGE_ROOT");
         assertEquals(data, start().files().dir());
@@ -184,7 +184,7 @@ class ServiceOptionsTest {
         var dir = Files.createDirectory(mount("srv/state").resolve("redis"));
         var options = start("--dir", dir.toString());
         serveIn(dir);
-        assertEquals(options.nodeDir(), DataFolders.ofNode(variables));
+        assertEquals(options.nodeDir(), DataDirectories.ofNode(variables));
     }
 
     @Test

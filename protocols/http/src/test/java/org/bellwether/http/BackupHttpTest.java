@@ -48,8 +48,8 @@ class BackupHttpTest {
     }
 
     @Test
-    void aBackupHasAllDataAndItsRevision(@TempDir Path folder) throws Exception {
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+    void aBackupHasAllDataAndItsRevision(@TempDir Path directory) throws Exception {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             fill(node);
             var answer = node.send("GET", "/v1/backup", null);
             assertEquals(200, answer.statusCode());
@@ -63,16 +63,16 @@ class BackupHttpTest {
     }
 
     @Test
-    void anEmptyStoreHasAnEmptyBackup(@TempDir Path folder) throws Exception {
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+    void anEmptyStoreHasAnEmptyBackup(@TempDir Path directory) throws Exception {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             assertTrue(contents(node.send("GET", "/v1/backup", null).body()).isEmpty());
         }
     }
 
     /// A slow client gets the data as of its request. Later requests on the same connection wait.
     @Test
-    void laterWritesAreNotInABackup(@TempDir Path folder) throws Exception {
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+    void laterWritesAreNotInABackup(@TempDir Path directory) throws Exception {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             fill(node);
             var request = HttpRequest.newBuilder(node.uri("/v1/backup"));
             var slow = node.client.send(request, BodyHandlers.ofInputStream());
@@ -88,8 +88,8 @@ class BackupHttpTest {
     }
 
     @Test
-    void aClientOfHttp10ReadsUntilTheEnd(@TempDir Path folder) throws Exception {
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+    void aClientOfHttp10ReadsUntilTheEnd(@TempDir Path directory) throws Exception {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             fill(node);
             var answer = node.raw("GET /v1/backup HTTP/1.0\r\n\r\n");
             int body = answer.indexOf("\r\n\r\n") + 4;
@@ -100,8 +100,8 @@ class BackupHttpTest {
     }
 
     @Test
-    void laterRepliesWaitForTheBackup(@TempDir Path folder) throws Exception {
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+    void laterRepliesWaitForTheBackup(@TempDir Path directory) throws Exception {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             fill(node);
             var answer = node.raw("GET /v1/backup HTTP/1.1\r\nHost: x\r\n\r\n" + LAST);
             int end = answer.indexOf("\r\n0\r\n\r\nHTTP/1.1 200");
@@ -117,9 +117,10 @@ class BackupHttpTest {
     }
 
     @Test
-    void tooManyBackupsAreRefused_untilAClientDisconnects(@TempDir Path folder) throws Exception {
+    void tooManyBackupsAreRefused_untilAClientDisconnects(@TempDir Path directory)
+            throws Exception {
         var open = new ArrayList<Socket>();
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             fillBeyondBuffers(node);
             for (int i = 0; i < NodeLimits.BACKUPS_MAX; i++)
                 open.add(begun(node, BACKUP));
@@ -147,9 +148,9 @@ class BackupHttpTest {
 
     /// Backups that wait for earlier replies on a connection count, too.
     @Test
-    void aBackupThatWaitsIsClosedWithItsConnection(@TempDir Path folder) throws Exception {
+    void aBackupThatWaitsIsClosedWithItsConnection(@TempDir Path directory) throws Exception {
         var open = new ArrayList<Socket>();
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             fillBeyondBuffers(node);
             try (var _ = begun(node, BACKUP.repeat(NodeLimits.BACKUPS_MAX))) {
                 Await.eagerly("all places to be taken", () -> asksForABackup(node) == 503);
@@ -166,8 +167,8 @@ class BackupHttpTest {
 
     /// "The HEAD method is identical to GET except that the server MUST NOT send content" — RFC 9110 §9.3.2
     @Test
-    void headReturnsTheRevision_andKeepsNoBackupOpen(@TempDir Path folder) throws Exception {
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+    void headReturnsTheRevision_andKeepsNoBackupOpen(@TempDir Path directory) throws Exception {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             fillBeyondBuffers(node);
             var head = "HEAD /v1/backup HTTP/1.1\r\nHost: x\r\n\r\n";
             var answer = node.raw(head + head + LAST);

@@ -32,8 +32,8 @@ class BadInputTest {
     private HttpNode node;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        node = new HttpNode(folder, Limits.DEFAULT);
+    void start(@TempDir Path directory) throws Exception {
+        node = new HttpNode(directory, Limits.DEFAULT);
     }
 
     @AfterAll

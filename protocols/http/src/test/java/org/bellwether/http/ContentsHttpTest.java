@@ -36,8 +36,8 @@ class ContentsHttpTest {
     private TestServer server;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        server = new TestServer(folder);
+    void start(@TempDir Path directory) throws Exception {
+        server = new TestServer(directory);
     }
 
     @AfterEach

@@ -43,8 +43,8 @@ class CoordinationHttpTest {
     private TestServer server;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        server = new TestServer(folder);
+    void start(@TempDir Path directory) throws Exception {
+        server = new TestServer(directory);
     }
 
     @AfterEach

@@ -26,8 +26,8 @@ final class HttpNode implements AutoCloseable {
     /// Asks for an upgrade to HTTP/2, as Java's client does by default.
     final TestHttp client = new TestHttp(builder -> builder.version(HttpClient.Version.HTTP_2));
 
-    HttpNode(Path folder, Limits limits) throws Exception {
-        server = new TestServer(folder,
+    HttpNode(Path directory, Limits limits) throws Exception {
+        server = new TestServer(directory,
                 new TestServer.Setup(1, limits, HttpTimeouts.DEFAULT, EventLoops.Kind.NIO));
         port = server.address.port();
     }

@@ -47,7 +47,7 @@ class LoginHttpTest {
                     Invitation.of("old", EXPIRED, 1, false)));
 
     @TempDir
-    static Path folder;
+    static Path directory;
     private TestServer server;
 
     static String basic(String name, String password) {
@@ -66,7 +66,7 @@ class LoginHttpTest {
 
     @BeforeAll
     void start() throws Exception {
-        server = new TestServer(folder);
+        server = new TestServer(directory);
         server.secure(SETTINGS);
     }
 

@@ -67,7 +67,7 @@ class OutcomesTest {
     void aFullDiskRefusesWrites_butNotReads() throws Exception {
         try (var server = new TestServer(dir)) {
             assertEquals(201, server.put("/v1/kv/k", "v").statusCode());
-            server.folder.full = true;
+            server.directory.full = true;
             Await.eagerly("the disk to be full", () -> {
                 try {
                     return server.put("/v1/kv/big", "v".repeat(10_000)).statusCode() == 507;

@@ -107,8 +107,8 @@ class RoutePermissionsTest {
     }
 
     @Test
-    void eachRouteServesOnlyTheClientsWithItsRight(@TempDir Path folder) throws Exception {
-        try (var server = new TestServer(folder)) {
+    void eachRouteServesOnlyTheClientsWithItsRight(@TempDir Path directory) throws Exception {
+        try (var server = new TestServer(directory)) {
             // The watch then begins too early, and so has an end.
             server.put("/v1/kv/first", "");
             server.secure(settings());

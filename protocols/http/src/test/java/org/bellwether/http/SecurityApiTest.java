@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// How an open cluster gets users and certificates, and how they change.
 class SecurityApiTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private static Map<?, ?> json(HttpResponse<String> response) {
         assertEquals(200, response.statusCode(), response::body);
@@ -38,7 +38,7 @@ class SecurityApiTest {
 
     @Test
     void openClusterBecomesSecureWhileItServes() throws Exception {
-        try (var server = new TestServer(folder)) {
+        try (var server = new TestServer(directory)) {
             for (var path : List.of("/v1/users", "/v1/security", "/v1/invitations", "/v1/ca.pem"))
                 assertRefused(409, "bell secure", server.get(path));
             var first = json(ask(server, "POST", "/v1/security/enable", "", ""));
@@ -71,7 +71,7 @@ class SecurityApiTest {
 
     @Test
     void usersChangeAtOnce() throws Exception {
-        try (var server = new TestServer(folder)) {
+        try (var server = new TestServer(directory)) {
             var first = json(ask(server, "POST", "/v1/security/enable", "", ""));
             var admin = LoginHttpTest.basic("admin", String.valueOf(first.get("password")));
             json(ask(server, "POST", "/v1/security/require", "", admin));
@@ -111,7 +111,7 @@ class SecurityApiTest {
 
     @Test
     void invitationsCanBeRevoked() throws Exception {
-        try (var server = new TestServer(folder)) {
+        try (var server = new TestServer(directory)) {
             json(ask(server, "POST", "/v1/security/enable", "", ""));
             var made = json(
                     ask(server, "POST", "/v1/invitations?expires=2h&once=true", "", ""));

@@ -29,7 +29,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.store.StoreFutures;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.loop.EventLoops;
@@ -64,7 +64,7 @@ import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.MemoryNetwork;
 import org.jspecify.annotations.Nullable;
 
-/// A real node with a log in a real folder, and its HTTP server on a real port. It is the first of
+/// A real node with a log in a real directory, and its HTTP server on a real port. It is the first of
 /// the given number of members; the others never start.
 final class TestServer implements AutoCloseable {
     static final Duration HANG = Duration.ofSeconds(60);
@@ -73,10 +73,10 @@ final class TestServer implements AutoCloseable {
 
     final EventLoops loops;
     final DiskThread disk = new DiskThread();
-    final FaultyDisk folder;
+    final FaultyDisk directory;
     final Limits limits;
     final Address address;
-    private final FolderDisk realFolder;
+    private final DirectoryDisk realDirectory;
     private final Node node;
     private final NodeSecurity security;
     private final HttpServer http;
@@ -115,8 +115,8 @@ final class TestServer implements AutoCloseable {
         loops = kind == null
                 ? EventLoops.open("http-test", 1)
                 : EventLoops.open("http-test", 1, kind);
-        realFolder = new FolderDisk(dir);
-        folder = new FaultyDisk(realFolder);
+        realDirectory = new DirectoryDisk(dir);
+        directory = new FaultyDisk(realDirectory);
         var all = new ArrayList<Member>();
         for (int i = 1; i <= members; i++) {
             all.add(new Member(new NodeId(new UUID(0, i)), "n" + i, true,
@@ -124,7 +124,7 @@ final class TestServer implements AutoCloseable {
         }
         var membership = new Membership(new ClusterId(new UUID(0, 2)), all);
         var identity = new Identity(SELF, membership.cluster());
-        SegmentedLog.create(folder, LOG, identity, membership.bootstrapEntry());
+        SegmentedLog.create(directory, LOG, identity, membership.bootstrapEntry());
         var eventLoop = loops.next();
         var loop = new ThreadLoop(eventLoop);
         var halted = new CompletableFuture<Throwable>();
@@ -134,7 +134,7 @@ final class TestServer implements AutoCloseable {
                         MaintenanceConfig.DEFAULT, limits),
                 new Platform(loop, disk::run, disk::run, random::nextInt, System::currentTimeMillis,
                         () -> new NodeId(UUID.randomUUID())),
-                new SegmentedLog(folder, LOG, identity),
+                new SegmentedLog(directory, LOG, identity),
                 new LocalState(
                         new Machine(tables, RedisCommands.ALL, RulesVersion.NEWEST,
                                 limits),
@@ -283,6 +283,6 @@ final class TestServer implements AutoCloseable {
         loops.close();
         security.cluster().close();
         disk.thread.shutdown();
-        realFolder.close();
+        realDirectory.close();
     }
 }

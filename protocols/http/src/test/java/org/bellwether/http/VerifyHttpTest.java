@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Checks the checksums of one node's tables that `bell verify` requests.
 class VerifyHttpTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private static String field(String json, String name) {
         var match = Pattern.compile("\"" + name + "\":\"?([^\",}]*)").matcher(json);
@@ -37,7 +37,7 @@ class VerifyHttpTest {
 
     @Test
     void checksumsAreOfOneEntry_despiteLaterWrites() throws Exception {
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             for (int i = 0; i < 10; i++)
                 node.put("k" + i, "v" + i);
             var view = open(node);
@@ -65,7 +65,7 @@ class VerifyHttpTest {
 
     @Test
     void aRangeOfLargeValuesEndsEarly_unlessItsEndIsGiven() throws Exception {
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             for (int i = 10; i < 50; i++)
                 node.put("k" + i, "v".repeat(1_000_000));
             var view = open(node);
@@ -77,7 +77,7 @@ class VerifyHttpTest {
 
     @Test
     void anEntryThatIsPastOrNeverAppliedIsAConflict() throws Exception {
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             node.put("k", "v");
             assertTrue(ask(node, 409, "POST", "/v1/verify?at=1").contains("past"));
             assertTrue(ask(node, 409, "POST", "/v1/verify?at=1000000&timeout=100ms")
@@ -87,7 +87,7 @@ class VerifyHttpTest {
 
     @Test
     void badRequestsAreExplained() throws Exception {
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             ask(node, 400, "POST", "/v1/verify");
             ask(node, 400, "POST", "/v1/verify?at=-1");
             ask(node, 400, "POST", "/v1/verify?at=x");
@@ -102,7 +102,7 @@ class VerifyHttpTest {
 
     @Test
     void tooManyComparisonsAreRefused_untilOneEnds() throws Exception {
-        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+        try (var node = new HttpNode(directory, Limits.DEFAULT)) {
             node.put("k", "v");
             var first = open(node);
             for (int i = 1; i < NodeLimits.COMPARISONS_MAX; i++)

@@ -165,26 +165,26 @@ class HostileRequestTest {
         }
     }
 
-    /// Damages valid pipelines in a few places and splits them anywhere. The seed reproduces a run.
+    /// Corrupts valid pipelines in a few places and splits them anywhere. The seed reproduces a run.
     @Test
-    void damagedPipelines() {
+    void corruptPipelines() {
         long seed = Long.getLong("bellwether.seed", 1);
-        System.out.println("HostileRequestTest.damagedPipelines seed " + seed);
+        System.out.println("HostileRequestTest.corruptPipelines seed " + seed);
         int rounds = Integer.getInteger("bellwether.fuzz.rounds", 50_000);
         for (int round = 0; round < rounds; round++) {
             long roundSeed = seed + round;
             try {
-                damaged(new SplittableRandom(roundSeed));
+                corrupted(new SplittableRandom(roundSeed));
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError("seed " + roundSeed, e);
             }
         }
     }
 
-    private static void damaged(SplittableRandom random) {
+    private static void corrupted(SplittableRandom random) {
         var input = new StringBuilder(pipeline(random));
-        for (int damages = random.nextInt(6); damages > 0; damages--)
-            damage(random, input);
+        for (int corruptions = random.nextInt(6); corruptions > 0; corruptions--)
+            corrupt(random, input);
         boolean stranger = random.nextInt(4) == 0;
         var limits = stranger
                 ? RequestLimits.beforeAuth()
@@ -225,7 +225,7 @@ class HostileRequestTest {
         return input.toString();
     }
 
-    private static void damage(SplittableRandom random, StringBuilder input) {
+    private static void corrupt(SplittableRandom random, StringBuilder input) {
         int at = random.nextInt(input.length() + 1);
         int end = Math.min(input.length(), at + random.nextInt(8));
         var word = WORDS[random.nextInt(WORDS.length)];

@@ -45,8 +45,8 @@ import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.store.StoreFutures;
 import org.bellwether.archive.exporting.Exports;
-import org.bellwether.disk.FolderDisk;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.DirectoryDisk;
+import org.bellwether.disk.Directories;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientSocket;
 import org.bellwether.frontend.connections.SocketLoops;
@@ -101,7 +101,7 @@ public final class RealNode implements AutoCloseable {
     private final ExecutorService background = Executors
             .newSingleThreadExecutor(Thread.ofPlatform().name("background").daemon().factory());
     private final CompletableFuture<Throwable> halted = new CompletableFuture<>();
-    private final @Nullable FolderDisk folder;
+    private final @Nullable DirectoryDisk logDisk;
     private final Machine machine;
     private final Node node;
     private final StoreGate gate;
@@ -217,7 +217,7 @@ public final class RealNode implements AutoCloseable {
                 : EventLoops.open("resp-test", 1, setup.kind);
         loop = loops.next();
         var nodeLoop = new ThreadLoop(loop);
-        folder = setup.logDir == null ? null : new FolderDisk(setup.logDir);
+        logDisk = setup.logDir == null ? null : new DirectoryDisk(setup.logDir);
         machine = new Machine(setup.tables, RedisCommands.ALL);
         node = newNode(setup, nodeLoop, new LocalState(machine, setup.tables));
         store = new StoreFutures(node.store(), nodeLoop, Runnable::run);
@@ -262,15 +262,15 @@ public final class RealNode implements AutoCloseable {
     private Node newNode(Setup setup, ThreadLoop nodeLoop, LocalState state) throws IOException {
         var membership = new Membership(new ClusterId(new UUID(7, 9)), List.of(SELF));
         var identity = new Identity(SELF.id(), membership.cluster());
-        Disk disk = folder == null ? new HeapDisk() : folder;
-        var log = folder == null ? SMALL_SEGMENTS : LOG;
+        Disk disk = logDisk == null ? new HeapDisk() : logDisk;
+        var log = logDisk == null ? SMALL_SEGMENTS : LOG;
         SegmentedLog.create(disk, log, identity, membership.bootstrapEntry());
-        var maintenance = folder == null ? SHORT_LOG : MaintenanceConfig.DEFAULT;
+        var maintenance = logDisk == null ? SHORT_LOG : MaintenanceConfig.DEFAULT;
         return new Node(new NodeParts(
                 new NodeSettings(identity, JoinRecord.of(SELF), ClusterConfig.DEFAULT,
                         maintenance.withScriptTime(setup.scriptTime), Limits.DEFAULT,
                         setup.heapBytes),
-                new Platform(nodeLoop, folder == null ? nodeLoop : background, background,
+                new Platform(nodeLoop, logDisk == null ? nodeLoop : background, background,
                         new SplittableRandom()::nextInt, System::currentTimeMillis,
                         () -> new NodeId(UUID.randomUUID())),
                 new SegmentedLog(disk, log, identity), state,
@@ -529,8 +529,8 @@ public final class RealNode implements AutoCloseable {
         loops.close();
         background.shutdown();
         security.close();
-        if (folder != null) folder.close();
-        Folders.deleteIfPossible(dir);
+        if (logDisk != null) logDisk.close();
+        Directories.deleteIfPossible(dir);
         if (halted.isDone()) throw new AssertionError("the node has halted", halted.join());
     }
 }

@@ -40,7 +40,7 @@ final class RedisWords {
     /// @param transacting whether the command would be queued
     List<String> command(boolean transacting) {
         var words = new ArrayList<>(sensible(transacting));
-        // Sometimes damages the command.
+        // Sometimes corrupts the command.
         switch (random.nextInt(40)) {
             case 0 -> words.add(one(NUMBERS));
             case 1 -> {

@@ -3,7 +3,7 @@ package org.bellwether.resp;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Damages valid requests: cuts, joins and repeats them, flips bits, and changes lengths.
+/// Corrupts valid requests: cuts, joins and repeats them, flips bits, and changes lengths.
 final class RequestMutator {
     private static final List<String> NUMBERS = List.of("0", "-1", "-2", "1", "2147483647",
             "2147483648", "-2147483648", "9223372036854775807", "9223372036854775808",

@@ -8,7 +8,7 @@ import org.bellwether.raft.Ballot;
 import org.jspecify.annotations.Nullable;
 
 /// The file with a node's ballot. It has two copies in different sectors, and each is synced before
-/// the other is written. So a torn write leaves the older copy, and damage to one copy loses
+/// the other is written. So a torn write leaves the older copy, and corruption to one copy loses
 /// nothing.
 final class BallotFile implements AutoCloseable {
     static final String NAME = "ballot";
@@ -60,7 +60,7 @@ final class BallotFile implements AutoCloseable {
                     newest = slot;
             }
             if (newest == null) {
-                throw new DamagedLogException(NAME, 0,
+                throw new CorruptLogException(NAME, 0,
                         "neither copy of the ballot can be read; this node may have voted,"
                                 + " and cannot know for which candidate");
             }
@@ -82,7 +82,7 @@ final class BallotFile implements AutoCloseable {
         header.flip();
         int version = FileHeader.version(header, BallotSlot.MAGIC);
         if (version != 0 && version != FileHeader.VERSION) {
-            throw new DamagedLogException(NAME, at, "format version " + version
+            throw new CorruptLogException(NAME, at, "format version " + version
                     + "; this binary reads version " + FileHeader.VERSION);
         }
         return BallotSlot.decode(header);
@@ -104,9 +104,9 @@ final class BallotFile implements AutoCloseable {
     }
 
     /// No checksum covers the bytes outside the copies, but they must be zero.
-    void requireNothingElse() throws DamagedLogException {
+    void requireNothingElse() throws CorruptLogException {
         if (unexpectedByteAt >= 0)
-            throw new DamagedLogException(NAME, unexpectedByteAt, UNEXPECTED_BYTES);
+            throw new CorruptLogException(NAME, unexpectedByteAt, UNEXPECTED_BYTES);
     }
 
     BallotSlot slot() {
@@ -117,7 +117,7 @@ final class BallotFile implements AutoCloseable {
         return newest.ballot();
     }
 
-    /// The position of a copy that is older than the other, or damaged; -1 if both are equal.
+    /// The position of a copy that is older than the other, or corrupt; -1 if both are equal.
     long staleCopyAt() {
         for (int i = 0; i < SLOTS; i++) {
             if (stale[i]) return (long) i * SLOT_DISTANCE;
@@ -129,14 +129,14 @@ final class BallotFile implements AutoCloseable {
     ///
     /// @throws Disk.DiskFullException if there is no space; one copy is still valid
     void write(BallotSlot slot) throws IOException {
-        // The damaged copy is written first, so that one copy is always valid.
+        // The corrupt copy is written first, so that one copy is always valid.
         int first = stale[0] || !stale[1] ? 0 : 1;
         writeCopy(first, slot);
         newest = slot;
         writeCopy(1 - first, slot);
     }
 
-    /// Makes both copies equal after a crash or damage, and durable. The newest one may have been
+    /// Makes both copies equal after a crash or corruption, and durable. The newest one may have been
     /// read from the kernel's cache, which also keeps what a failed sync did not write, and a second
     /// sync would not write that either. So it is written again, in its own place first: the other
     /// copy may be the only one on the disk.

@@ -9,7 +9,7 @@ import org.bellwether.api.NodeId;
 /// The common layout of a ballot slot, a segment header and the start of the file `base`: magic,
 /// version, length, the node's identity, the content, and a CRC32C of all that in the last four
 /// bytes. It is the same in every version of the format, so an old program can tell a newer file
-/// from a damaged one.
+/// from a corrupt one.
 final class FileHeader {
     static final int VERSION = 1;
     /// The maximum length in any version: one sector of any disk.
@@ -36,7 +36,7 @@ final class FileHeader {
         return header.clear();
     }
 
-    /// The version of the header at the start of the buffer; 0 if there is no header, or a damaged
+    /// The version of the header at the start of the buffer; 0 if there is no header, or a corrupt
     /// one.
     static int version(ByteBuffer from, int magic) {
         if (from.limit() < BODY || from.getInt(0) != magic) return 0;

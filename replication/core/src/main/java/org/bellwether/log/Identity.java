@@ -3,6 +3,6 @@ package org.bellwether.log;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.NodeId;
 
-/// The node and the cluster that a folder belongs to. Written once, when the folder is created; the
+/// The node and the cluster that a directory belongs to. Written once, when the directory is created; the
 /// header of every file repeats it.
 public record Identity(NodeId node, ClusterId cluster) {}

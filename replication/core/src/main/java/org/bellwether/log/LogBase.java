@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The file is always replaced as a whole, by a rename, *before* any segment is deleted. So it is
 /// always correct: a segment before the base is obsolete and may or may not exist, while a missing
-/// segment after the base is damage.
+/// segment after the base is corruption.
 ///
 /// @param position   the position of the last entry before the log's first one
 /// @param offset     the offset in the log where the first segment begins
@@ -98,9 +98,9 @@ record LogBase(Identity identity, Position position, long offset, int checksum, 
             header.flip();
             int version = FileHeader.version(header, MAGIC);
             if (version == 0)
-                throw damaged(0, "the file, which says where the log begins, cannot be read");
+                throw corruption(0, "the file, which says where the log begins, cannot be read");
             if (version != FileHeader.VERSION || header.getShort(6) != BYTES) {
-                throw damaged(0, "format version " + version + "; this binary reads version "
+                throw corruption(0, "format version " + version + "; this binary reads version "
                         + FileHeader.VERSION);
             }
             int membershipBytes = header.getInt(MEMBERSHIP_LENGTH);
@@ -108,13 +108,13 @@ record LogBase(Identity identity, Position position, long offset, int checksum, 
             // Checked before any memory is allocated.
             if (membershipBytes < 0 || bootstrapBytes < 0
                     || file.size() != (long) BYTES + membershipBytes + bootstrapBytes)
-                throw damaged(file.size(), "the file has the wrong size");
+                throw corruption(file.size(), "the file has the wrong size");
             var membership = entry(file, BYTES, membershipBytes,
                     position(header, MEMBERSHIP_TERM, MEMBERSHIP_INDEX));
             var bootstrap = entry(file, BYTES + membershipBytes, bootstrapBytes, BOOTSTRAP);
             if (membership.payloadCrc() != header.getInt(MEMBERSHIP_CRC)
                     || bootstrap.payloadCrc() != header.getInt(BOOTSTRAP_CRC))
-                throw damaged(BYTES, "a membership cannot be read");
+                throw corruption(BYTES, "a membership cannot be read");
             return new LogBase(FileHeader.identity(header), position(header, TERM, INDEX),
                     header.getLong(OFFSET), header.getInt(CHECKSUM), membership, bootstrap,
                     header.get(RESTARTING) == 1);
@@ -122,9 +122,9 @@ record LogBase(Identity identity, Position position, long offset, int checksum, 
     }
 
     private static Position position(ByteBuffer header, int termAt, int indexAt)
-            throws DamagedLogException {
-        if (header.getLong(termAt) < 0) throw damaged(termAt, "a term is negative");
-        if (header.getLong(indexAt) < 0) throw damaged(indexAt, "an index is negative");
+            throws CorruptLogException {
+        if (header.getLong(termAt) < 0) throw corruption(termAt, "a term is negative");
+        if (header.getLong(indexAt) < 0) throw corruption(indexAt, "an index is negative");
         return new Position(header.getLong(termAt), header.getLong(indexAt));
     }
 
@@ -135,7 +135,7 @@ record LogBase(Identity identity, Position position, long offset, int checksum, 
         return Entry.of(position, Entry.Kind.MEMBERSHIP, payload.array());
     }
 
-    private static DamagedLogException damaged(long offset, String what) {
-        return new DamagedLogException(NAME, offset, what);
+    private static CorruptLogException corruption(long offset, String what) {
+        return new CorruptLogException(NAME, offset, what);
     }
 }

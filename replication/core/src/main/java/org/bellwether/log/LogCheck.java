@@ -7,7 +7,7 @@ import java.util.List;
 import org.bellwether.disk.Disk;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the log of a stopped node, changes nothing, and reports all damage. A start would stop at
+/// Reads the log of a stopped node, changes nothing, and reports all corruption. A start would stop at
 /// the first one.
 public final class LogCheck {
     private final Disk disk;
@@ -25,11 +25,11 @@ public final class LogCheck {
 
     /// @param identity the node and the cluster that the log belongs to
     /// @param base     the index after which the log begins
-    /// @param last     the last index, if the log is not damaged
-    /// @param entries  readable entries; those after a damage may be useless
+    /// @param last     the last index, if the log is not corrupt
+    /// @param entries  readable entries; those after a corruption may be useless
     /// @param torn     unreadable bytes after the last record, as after a power failure; a start
     ///     truncates them. Null if there are none
-    /// @param findings empty if a start would find no damage
+    /// @param findings empty if a start would find no corruption
     public record Report(Identity identity, long base, long last, long entries, long bytes,
             @Nullable TornTail torn, List<Finding> findings) {}
 
@@ -43,7 +43,7 @@ public final class LogCheck {
     }
 
     /// Checks the records of a log whose ballot cannot be read. Its end is then unknown.
-    public static Report withoutBallot(Disk disk, Identity identity, DamagedLogException ballot)
+    public static Report withoutBallot(Disk disk, Identity identity, CorruptLogException ballot)
             throws IOException {
         var check = new LogCheck(disk);
         check.findings.add(new Finding(ballot.file(), ballot.offset(), ballot.what()));
@@ -79,8 +79,8 @@ public final class LogCheck {
             last = found.last().index();
             torn = found.tornTail();
             findings.removeIf(finding -> isHarmless(finding, found));
-        } catch (DamagedLogException damaged) {
-            var finding = new Finding(damaged.file(), damaged.offset(), damaged.what());
+        } catch (CorruptLogException corrupt) {
+            var finding = new Finding(corrupt.file(), corrupt.offset(), corrupt.what());
             boolean known = findings.stream().anyMatch(other -> other.file().equals(finding.file())
                     && other.offset() == finding.offset());
             if (!known) findings.add(finding);
@@ -141,8 +141,8 @@ public final class LogCheck {
                 bytes += header.recordBytes();
                 at += header.recordBytes();
             }
-        } catch (DamagedLogException damaged) {
-            findings.add(new Finding(damaged.file(), damaged.offset(), damaged.what()));
+        } catch (CorruptLogException corrupt) {
+            findings.add(new Finding(corrupt.file(), corrupt.offset(), corrupt.what()));
         }
     }
 }

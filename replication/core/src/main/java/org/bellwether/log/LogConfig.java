@@ -2,7 +2,7 @@ package org.bellwether.log;
 
 import org.bellwether.disk.Disk;
 
-/// How a log uses its folder. May differ between nodes and between starts.
+/// How a log uses its directory. May differ between nodes and between starts.
 ///
 /// @param segmentBytes      size of one segment file; compaction removes whole segments only
 /// @param freeFloorBytes    if the file system has less free space than this, the log reports that

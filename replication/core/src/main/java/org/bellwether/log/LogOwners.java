@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.bellwether.disk.Disk;
 
-/// Finds out to which node a damaged log belongs. Each of its files names that node.
+/// Finds out to which node a corrupt log belongs. Each of its files names that node.
 public final class LogOwners {
     private LogOwners() {}
 

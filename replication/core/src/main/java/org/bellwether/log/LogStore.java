@@ -15,9 +15,9 @@ import org.bellwether.raft.Synced;
 /// wrongly succeed. A full disk is not a failure; see [#prepare].
 public interface LogStore extends AutoCloseable {
     /// Reads the log after a start. Must be called first, and only once. Truncates a torn tail, and
-    /// refuses a damaged log.
+    /// refuses a corrupt log.
     ///
-    /// @throws DamagedLogException if bytes that were known to be synced cannot be read
+    /// @throws CorruptLogException if bytes that were known to be synced cannot be read
     Recovered open() throws IOException;
 
     /// Reads consecutive entries, starting at `fromIndex`.
@@ -25,7 +25,7 @@ public interface LogStore extends AutoCloseable {
     /// @param bytesMax limit for all payloads together, in bytes; the first entry may exceed it
     /// @return an empty list if `fromIndex` is after the end of the log, or if it is not after the
     ///     base because the log was [compacted][#compact]
-    /// @throws IOException if the disk fails or an entry is damaged; the node then stops
+    /// @throws IOException if the disk fails or an entry is corrupt; the node then stops
     List<Entry> read(long fromIndex, int bytesMax) throws IOException;
 
     /// Writes a group. It is durable after the next [#sync].

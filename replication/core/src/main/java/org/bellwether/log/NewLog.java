@@ -7,7 +7,7 @@ import java.util.List;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 
-/// Creates a log in an empty folder.
+/// Creates a log in an empty directory.
 ///
 /// All files are written and synced under temporary names. Then the ballot gets its final name, and
 /// then the log. After a crash there is either no log or the file `new-log`. This file proves that

@@ -56,7 +56,7 @@ final class RecordCodec {
     /// entries or the payload.
     ///
     /// @param offset position of these bytes in the whole log
-    /// @return null if there is no header, or a damaged one
+    /// @return null if there is no header, or a corrupt one
     @Nullable
     RecordHeader decode(ByteBuffer from, int at, long offset) {
         if (from.getInt(at) != MAGIC || from.getLong(at + OFFSET) != offset) return null;

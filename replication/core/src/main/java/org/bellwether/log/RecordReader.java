@@ -55,7 +55,7 @@ final class RecordReader {
         return codec.verify(header, window, at);
     }
 
-    /// The entry with its verified payload; null if the payload is damaged.
+    /// The entry with its verified payload; null if the payload is corrupt.
     @Nullable
     Entry entry(RecordHeader header) throws IOException {
         int at = loadPayload(header);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads a complete log and checks it, without changing a byte.
 ///
 /// A crash may leave the last writes in any state: complete, in part, in any order. This is a *torn
-/// tail*, and it is truncated. *Damage* means that bytes cannot be read that were once synced. A
+/// tail*, and it is truncated. *Corruption* means that bytes cannot be read that were once synced. A
 /// truncation there could remove entries that this node has acknowledged, so the log is refused.
 /// Both look the same in the file. The difference follows from other places, which prove that
 /// everything before an offset was synced:
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// * the synced offset in the ballot file, which is written at every vote, truncation, start, clean
 ///   stop and new segment, and sometimes when the disk is idle
 ///
-/// An unreadable record before such an offset is damage; otherwise it is torn.
+/// An unreadable record before such an offset is corruption; otherwise it is torn.
 final class Recovery {
     private final Disk disk;
     private final Identity expected;
@@ -70,7 +70,7 @@ final class Recovery {
         if (base != null) beginAt(base);
         if (base == null || !base.restarting()) readSegments();
         if (last.term() > slot.ballot().term()) {
-            throw new DamagedLogException(BallotFile.NAME, 0,
+            throw new CorruptLogException(BallotFile.NAME, 0,
                     "the ballot is of term %d, older than the log, which ends at %s"
                             .formatted(slot.ballot().term(), last));
         }
@@ -82,7 +82,7 @@ final class Recovery {
     private void beginAt(LogBase from) throws IOException {
         requireExpected(LogBase.NAME, from.identity());
         if (from.restarting() && slot.isTruncating()) {
-            throw new DamagedLogException(LogBase.NAME, 0,
+            throw new CorruptLogException(LogBase.NAME, 0,
                     "the log must restart, but the ballot file has an unfinished truncation;"
                             + " the two files are from different times");
         }
@@ -104,7 +104,7 @@ final class Recovery {
                 segments.add(new Segment(readHeader(name)));
         }
         if (segments.isEmpty())
-            throw new DamagedLogException(BallotFile.NAME, 0,
+            throw new CorruptLogException(BallotFile.NAME, 0,
                     "there is a file 'ballot' but no log");
         for (int i = 0; i < segments.size(); i++) {
             boolean isLast = i == segments.size() - 1;
@@ -142,7 +142,7 @@ final class Recovery {
                     ? endOfLast(segment, size)
                     : next.header.baseOffset() - segment.header.baseOffset();
             if (end < SegmentHeader.BYTES || end > size) {
-                throw new DamagedLogException(segment.name, size,
+                throw new CorruptLogException(segment.name, size,
                         "the file ends here; its records were known to reach to " + end);
             }
             reader.select(file, segment, end);
@@ -154,10 +154,10 @@ final class Recovery {
 
     /// Only the zeros after the last segment's records show where they end, so a shorter file may
     /// have lost records.
-    private static void requireFullSize(Segment segment, long size) throws DamagedLogException {
+    private static void requireFullSize(Segment segment, long size) throws CorruptLogException {
         long made = segment.header.fileBytes();
         if (size < made) {
-            throw new DamagedLogException(segment.name, size, ("the file ends here, and it had %d"
+            throw new CorruptLogException(segment.name, size, ("the file ends here, and it had %d"
                     + " bytes when it was created: it was truncated, and it is unknown"
                     + " which entries are missing").formatted(made));
         }
@@ -171,13 +171,13 @@ final class Recovery {
                 : size;
     }
 
-    private void checkStart(Segment segment) throws DamagedLogException {
+    private void checkStart(Segment segment) throws CorruptLogException {
         var header = segment.header;
         if (header.firstIndex() != last.index() + 1) {
             String orBase = base == null && last.equals(Position.NONE)
                     ? ", or the file 'base', which says where a compacted log begins"
                     : "";
-            throw new DamagedLogException(segment.name, 0,
+            throw new CorruptLogException(segment.name, 0,
                     "the log has a gap: a segment with index %d is missing%s"
                             .formatted(last.index() + 1, orBase));
         }
@@ -185,7 +185,7 @@ final class Recovery {
                 && header.previousChecksum() == lastChecksum
                 && header.baseOffset() == nextBaseOffset;
         if (!follows) {
-            throw new DamagedLogException(segment.name, 0,
+            throw new CorruptLogException(segment.name, 0,
                     "this segment does not continue the one before, which ends at " + last);
         }
     }
@@ -199,7 +199,7 @@ final class Recovery {
                     || header.position().term() < last.term()) {
                 // The record's own checksum is correct: this log wrote it here, but not after the
                 // record before it.
-                throw new DamagedLogException(segment.name, segment.end(),
+                throw new CorruptLogException(segment.name, segment.end(),
                         "record %s does not continue the log, which ends at %s before it"
                                 .formatted(header.position(), last));
             }
@@ -220,14 +220,14 @@ final class Recovery {
     }
 
     /// The records end too early, or the last segment does not tell where they should end: torn or
-    /// damaged?
+    /// corrupt?
     private void judgeEnd(Segment segment, @Nullable Segment next, long end)
             throws IOException {
         long synced = next != null
                 ? next.header.baseOffset()
                 : Math.max(slot.syncedOffset(), syncedOffsetAfter(segment, end));
         if (synced > segment.endOffset()) {
-            throw new DamagedLogException(segment.name, segment.end(),
+            throw new CorruptLogException(segment.name, segment.end(),
                     "the record of index %d cannot be read%s, but the log was known to be synced up to"
                             .formatted(segment.nextIndex(), next == null
                                     ? ", or a segment with it is missing"
@@ -243,7 +243,7 @@ final class Recovery {
     private long syncedOffsetAfter(Segment segment, long end) throws IOException {
         long claim = 0;
         var first = segment.end() < end ? reader.header(segment.end()) : null;
-        // If only the payload is damaged, a record inside this payload does not count.
+        // If only the payload is corrupt, a record inside this payload does not count.
         long at = first == null ? segment.end() : segment.end() + first.recordBytes();
         while (at + RecordHeader.BYTES <= end) {
             long word = reader.word(at);

@@ -169,8 +169,8 @@ final class SegmentChain {
         return header;
     }
 
-    private static DamagedLogException unreadable(Segment segment, long index, long at) {
-        return new DamagedLogException(segment.name, at,
+    private static CorruptLogException unreadable(Segment segment, long index, long at) {
+        return new CorruptLogException(segment.name, at,
                 "the record of index %d cannot be read back".formatted(index));
     }
 

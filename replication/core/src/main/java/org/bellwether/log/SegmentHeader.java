@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.bellwether.raft.Position;
 
 /// The header of a segment file; see `docs/formats.md`. It is synced before the file gets its name,
-/// and never changes. So an unreadable header is always damage, never a torn write.
+/// and never changes. So an unreadable header is always corruption, never a torn write.
 ///
 /// @param baseOffset       position of the first byte of this file in the whole log
 /// @param previous         position of the last entry before this segment
@@ -38,12 +38,12 @@ record SegmentHeader(Identity identity, long baseOffset, Position previous, int 
     }
 
     /// The first index of the segment with this file name.
-    static long firstIndex(String name) throws DamagedLogException {
+    static long firstIndex(String name) throws CorruptLogException {
         String digits = name.substring(PREFIX.length());
         boolean wellFormed = digits.length() == DIGITS
                 && digits.chars().allMatch(c -> c >= '0' && c <= '9') && digits.charAt(0) == '0';
         if (!wellFormed)
-            throw new DamagedLogException(name, 0, "this is not the name of a segment");
+            throw new CorruptLogException(name, 0, "this is not the name of a segment");
         return Long.parseLong(digits);
     }
 
@@ -55,21 +55,21 @@ record SegmentHeader(Identity identity, long baseOffset, Position previous, int 
         return FileHeader.seal(header);
     }
 
-    static SegmentHeader decode(ByteBuffer header, String name) throws DamagedLogException {
+    static SegmentHeader decode(ByteBuffer header, String name) throws CorruptLogException {
         int version = FileHeader.version(header, MAGIC);
         if (version == 0)
-            throw new DamagedLogException(name, 0, "the segment's header cannot be read");
+            throw new CorruptLogException(name, 0, "the segment's header cannot be read");
         if (version != FileHeader.VERSION || header.getShort(6) != BYTES) {
-            throw new DamagedLogException(name, 0, "format version " + version
+            throw new CorruptLogException(name, 0, "format version " + version
                     + "; this binary reads version " + FileHeader.VERSION);
         }
         long firstIndex = header.getLong(FIRST_INDEX);
         if (firstIndex < 1 || firstIndex != firstIndex(name)) {
-            throw new DamagedLogException(name, FIRST_INDEX,
+            throw new CorruptLogException(name, FIRST_INDEX,
                     "the header says that the first index is " + firstIndex);
         }
         if (header.getLong(PREVIOUS_TERM) < 0)
-            throw new DamagedLogException(name, PREVIOUS_TERM, "a term is negative");
+            throw new CorruptLogException(name, PREVIOUS_TERM, "a term is negative");
         return new SegmentHeader(FileHeader.identity(header), header.getLong(BASE_OFFSET),
                 new Position(header.getLong(PREVIOUS_TERM), firstIndex - 1),
                 header.getInt(PREVIOUS_CHECKSUM), header.getLong(FILE_BYTES));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// the sync after it writes no metadata. The ballot is synced before the rest of its group is
 /// written: a crash must never leave an entry whose term is newer than the ballot's.
 ///
-/// *Truncation.* Truncated records must not come back, and must not look like damage. So the
+/// *Truncation.* Truncated records must not come back, and must not look like corruption. So the
 /// truncation is written into the ballot file first. Then the later segments are deleted, the last
 /// one first, and the rest is overwritten with zeros. Finally the truncation is removed from the
 /// ballot file. The next start finishes what a crash has interrupted. [Compaction] and [LogRestart]
@@ -93,7 +93,7 @@ public final class SegmentedLog implements LogStore {
         this.restart = new LogRestart(disk, config.segmentBytes(), spare);
     }
 
-    /// Whether there is a log, even a damaged one. The remains of an interrupted [#create] do not
+    /// Whether there is a log, even a corrupt one. The remains of an interrupted [#create] do not
     /// count: it may be called again.
     public static boolean exists(Disk disk) throws IOException {
         return NewLog.exists(disk.names());
@@ -126,7 +126,7 @@ public final class SegmentedLog implements LogStore {
     private static void requireBallot(Disk disk) throws IOException {
         if (disk.names().contains(BallotFile.NAME)) return;
         if (!exists(disk)) throw new IOException("there is no log in this directory");
-        throw new DamagedLogException(BallotFile.NAME, 0, "there is a log but no file 'ballot';"
+        throw new CorruptLogException(BallotFile.NAME, 0, "there is a log but no file 'ballot';"
                 + " this node may have voted, and cannot know for which candidate");
     }
 
@@ -601,7 +601,7 @@ public final class SegmentedLog implements LogStore {
         return 0;
     }
 
-    /// Also records in the ballot file where the log ends, so that the next start detects damage at
+    /// Also records in the ballot file where the log ends, so that the next start detects corruption at
     /// its very end.
     @Override
     public void close() throws IOException {

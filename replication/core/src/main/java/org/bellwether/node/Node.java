@@ -26,7 +26,7 @@ import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.node.shutdown.GracefulShutdown;
 import org.bellwether.node.time.ClockReports;
 import org.bellwether.raft.Raft;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.jspecify.annotations.Nullable;
 
 /// One node of the cluster, and its life cycle. All of its parts run on one [Loop], where nothing
@@ -353,9 +353,9 @@ public final class Node {
         return wiring.unknown.count(cause);
     }
 
-    /// Returns the damage of this node's tables until it is repaired, or null.
-    public @Nullable TableDamage tableDamage() {
-        return wiring.maintenance.repair().damage();
+    /// Returns the corruption of this node's tables until it is repaired, or null.
+    public @Nullable TableCorruption tableCorruption() {
+        return wiring.maintenance.repair().corruption();
     }
 
     /// Returns the number of peers to which this node is sending a snapshot.

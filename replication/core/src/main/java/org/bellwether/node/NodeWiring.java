@@ -61,7 +61,7 @@ import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RequestPart;
 import org.bellwether.storage.Stamp;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
@@ -413,8 +413,8 @@ final class NodeWiring {
         }
 
         @Override
-        public void tablesDamaged(TableDamage damage) {
-            maintenance.repair().damaged(damage);
+        public void tablesCorrupted(TableCorruption corruption) {
+            maintenance.repair().onCorruption(corruption);
         }
 
         @Override

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A frame consists of a length, a checksum, a header with all structured fields, and the payloads. The payloads are
 /// not copied here: the same array goes to the log and to every peer, with a checksum that is computed once
-/// ([Entry#payloadCrc]). The receiver verifies every checksum, so it ignores damaged frames. TCP's own checksum is
+/// ([Entry#payloadCrc]). The receiver verifies every checksum, so it ignores corrupt frames. TCP's own checksum is
 /// too weak for that.
 public final class PeerCodec {
     /// The length field at the start of every frame. It does not count itself.

@@ -78,7 +78,7 @@ final class CrashDisk implements Disk {
         generation++;
     }
 
-    /// The bytes of a file, to be damaged by a test.
+    /// The bytes of a file, to be corrupt by a test.
     byte[] bytes(String name) {
         return Objects.requireNonNull(live.get(name), name).live;
     }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/// [LogCheck] reads the log of a stopped node to its end and reports all damage.
+/// [LogCheck] reads the log of a stopped node to its end and reports all corruption.
 class LogCheckTest {
     private final CrashDisk disk = filled();
 
@@ -48,7 +48,7 @@ class LogCheckTest {
     }
 
     @Test
-    void undamagedLogHasNoFindings() throws IOException {
+    void intactLogHasNoFindings() throws IOException {
         var report = LogCheck.run(disk);
         assertEquals(List.of(), report.findings());
         assertEquals(IDENTITY, report.identity());
@@ -66,7 +66,7 @@ class LogCheckTest {
     }
 
     @Test
-    void allDamageIsReported() throws IOException {
+    void allCorruptionIsReported() throws IOException {
         var files = files();
         flip(files.get(0), SegmentHeader.BYTES + RecordHeader.BYTES + 3);
         flip(files.get(1), SegmentHeader.BYTES + 4);
@@ -83,7 +83,7 @@ class LogCheckTest {
         assertFalse(LogCheck.run(disk).findings().isEmpty());
     }
 
-    /// There is no valid record after it. It is not damage, but it is reported.
+    /// There is no valid record after it. It is not corrupt, but it is reported.
     @Test
     void tornTailIsReported() throws IOException {
         assertNull(LogCheck.run(disk).torn());
@@ -105,7 +105,7 @@ class LogCheckTest {
     }
 
     @Test
-    void everyDamageThatAStartRefusesIsFound() throws IOException {
+    void everyCorruptionThatAStartRefusesIsFound() throws IOException {
         var random = new SplittableRandom(3);
         for (int i = 0; i < 300; i++) {
             var file = files().get(random.nextInt(files().size()));
@@ -115,7 +115,7 @@ class LogCheckTest {
             try {
                 new Recovery(disk, slot(), null, IDENTITY,
                         new RecordReader(new RecordCodec(IDENTITY))).run();
-            } catch (DamagedLogException expected) {
+            } catch (CorruptLogException expected) {
                 refused = true;
             }
             var told = LogCheck.run(disk).findings();

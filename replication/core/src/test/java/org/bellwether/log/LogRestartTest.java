@@ -196,7 +196,7 @@ class LogRestartTest {
     }
 
     @Test
-    void newLogStillTellsDamageFromATornTail() throws IOException {
+    void newLogStillTellsCorruptionFromATornTail() throws IOException {
         var disk = divergedLog();
         var log = opened(disk);
         log.restart(new Position(2, 80), MEMBERSHIP);

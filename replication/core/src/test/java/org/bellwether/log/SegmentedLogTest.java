@@ -515,7 +515,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void incompleteGroupIsNotDamage() throws IOException {
+    void incompleteGroupIsNotCorruption() throws IOException {
         var disk = newDisk();
         var log = logOn(disk);
         log.open();
@@ -577,7 +577,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void foldersOfOtherNodesAreRefused() throws IOException {
+    void directoriesOfOtherNodesAreRefused() throws IOException {
         assertThat(refusal(newDisk(), new Identity(OTHER_NODE, CLUSTER)),
                 "belongs to node " + NODE);
         assertThat(refusal(newDisk(), new Identity(NODE, new ClusterId(new UUID(9, 9)))),
@@ -594,7 +594,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void emptyFolderHasNoLog() {
+    void emptyDirectoryHasNoLog() {
         assertEquals("there is no log in this directory", refusal(new CrashDisk(1), IDENTITY));
     }
 }

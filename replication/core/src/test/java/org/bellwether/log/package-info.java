@@ -1,4 +1,4 @@
-/// Tests of the log on disk: crashes, damage and full disks.
+/// Tests of the log on disk: crashes, corruption and full disks.
 @NullMarked
 package org.bellwether.log;
 

@@ -30,12 +30,12 @@ class BroadcastTest {
     private static final Bytes KEY = Bytes.utf8("k");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /// A restarted node learns it even if nothing is written.
     @Test
     void everyNodeLearnsThatTheLeaderServes() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             awaitServingLeader(cluster);
             var replica = cluster.replica();
@@ -50,7 +50,7 @@ class BroadcastTest {
 
     @Test
     void nodeThatIsBehindLearnsThatTheLeaderServes() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var old = cluster.leader();
             var behind = cluster.replica();
@@ -75,7 +75,7 @@ class BroadcastTest {
 
     @Test
     void everyNodeKnowsTheStatusOfAllNodes() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var leader = cluster.leader().self;
             for (var node : cluster.nodes()) {
@@ -92,7 +92,7 @@ class BroadcastTest {
     /// The log does not know that its last entry is committed, so that is applied after the start.
     @Test
     void aRestartedNodeRepeatsNoMessage_andMarksRepeatedChanges() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             var publish = new Command.Program(Bytes.utf8("publish"));
             var first = cluster.leader();
@@ -126,7 +126,7 @@ class BroadcastTest {
 
     @Test
     void messagesAsLargeAsAValueKeepTheirOrder() throws Exception {
-        try (var cluster = new LocalCluster(folder, 2)) {
+        try (var cluster = new LocalCluster(directory, 2)) {
             cluster.awaitReady();
             var from = cluster.leader();
             var to = cluster.replica();
@@ -144,7 +144,7 @@ class BroadcastTest {
 
     @Test
     void publishedMessagesArriveOnEveryNodeInOrder() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var received = new HashMap<NodeId, List<String>>();
             for (var node : cluster.nodes()) {

@@ -47,8 +47,8 @@ class CommittedLogTest {
     }
 
     @Test
-    void heldEntriesStayUntilTheyExceedTheBound(@TempDir Path folder) throws Exception {
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, EAGER)) {
+    void heldEntriesStayUntilTheyExceedTheBound(@TempDir Path directory) throws Exception {
+        try (var cluster = new LocalCluster(directory, 1, ClusterConfig.DEFAULT, EAGER)) {
             var node = cluster.leader();
             node.loop.execute(() -> node.node.store().committedLog().holdAfter(0));
             put(node, 2);

@@ -22,9 +22,9 @@ class CoordinationClientTest {
     private static final Duration TTL = Duration.ofSeconds(60);
 
     @Test
-    void theNextCandidateLeadsWhenTheFirstResigns_andAWatchSeesBoth(@TempDir Path folder)
+    void theNextCandidateLeadsWhenTheFirstResigns_andAWatchSeesBoth(@TempDir Path directory)
             throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var one = cluster.leader().store;
             var other = cluster.replica().store;
@@ -48,9 +48,10 @@ class CoordinationClientTest {
     }
 
     @Test
-    void aLockIsLostBeforeItsLeaseEnds_ifTheClusterIsGone(@TempDir Path folder) throws Exception {
+    void aLockIsLostBeforeItsLeaseEnds_ifTheClusterIsGone(@TempDir Path directory)
+            throws Exception {
         HeldLock lock;
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             lock = cluster.leader().store.lock(NAME, Duration.ofSeconds(1)).get();
         }

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class DownNodeTest {
     @Test
-    void aStoppedNodeIsReportedAsDown_andNotAsFarBehind(@TempDir Path folder) throws Exception {
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+    void aStoppedNodeIsReportedAsDown_andNotAsFarBehind(@TempDir Path directory) throws Exception {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();

@@ -48,7 +48,7 @@ class EventsTest {
     private static final Position AT = new Position(3, 17);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void onlyTheLatestEventsAreKept() {
@@ -103,7 +103,7 @@ class EventsTest {
 
     @Test
     void restartRepeatsMembershipEventsWithoutTimes() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var first = cluster.leader();
             var second = cluster.join(first, "n2");
             await(first, Kind.NODE_PROMOTED);
@@ -148,7 +148,7 @@ class EventsTest {
     /// The log has entries from before the node joined.
     @Test
     void joinedNodeReportsEarlierEventsWithoutTimes() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var first = cluster.leader();
             cluster.join(first, "n2").stop();
             apply(first, new Command.SetVoters(1));
@@ -165,7 +165,7 @@ class EventsTest {
     @Tag("integration")
     void lostLeaderAndDeadVoterAreReported() throws Exception {
         var config = ClusterConfig.DEFAULT.withDeadAfter(Duration.ofSeconds(2));
-        try (var cluster = new LocalCluster(folder, 3, config)) {
+        try (var cluster = new LocalCluster(directory, 3, config)) {
             var old = cluster.leader();
             var observer = cluster.replica();
             cluster.awaitReady();
@@ -208,7 +208,7 @@ class EventsTest {
     /// A new leader learns a node's applied index from its first answer to a heartbeat.
     @Test
     void onlyANodeThatIsKnownToBeFarBehindIsReportedAsCatchingUp() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var former = cluster.leader();
             var next = cluster.replica();
@@ -240,7 +240,7 @@ class EventsTest {
 
     @Test
     void silentNodeFallsBehind() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var silent = cluster.replica();
@@ -271,7 +271,7 @@ class EventsTest {
     @Test
     @Tag("integration")
     void isolatedNodeReportsNoNodeAsCaughtUp() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var isolated = cluster.replica();
             Await.eagerly("all nodes to be caught up", () -> isolateIfCaughtUp(isolated));

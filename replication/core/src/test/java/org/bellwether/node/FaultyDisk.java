@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.bellwether.disk.Disk;
 
-/// A folder on a real disk that can be full, or fail its syncs.
+/// A directory on a real disk that can be full, or fail its syncs.
 public final class FaultyDisk implements Disk {
     private final Disk real;
     public volatile boolean full;

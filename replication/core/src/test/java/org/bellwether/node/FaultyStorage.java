@@ -12,7 +12,7 @@ import org.bellwether.storage.ForwardingStorage;
 import org.bellwether.storage.Restore;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageBehindException;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.StorageFullException;
 import org.bellwether.storage.View;
@@ -187,7 +187,7 @@ public final class FaultyStorage extends ForwardingStorage {
 
         @Override
         public void finish(CommitMetadata metadata, Bytes origin) {
-            throw new StorageDamagedException("a checksum does not match");
+            throw new CorruptStorageException("a checksum does not match");
         }
 
         @Override

@@ -45,13 +45,13 @@ class KeyValueClientTest {
     private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
     @TempDir
-    Path folder;
+    Path directory;
     private final ExecutorService callbacks = Executors.newVirtualThreadPerTaskExecutor();
     private LocalCluster cluster;
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new LocalCluster(folder, 3);
+        cluster = new LocalCluster(directory, 3);
         cluster.awaitReady();
     }
 

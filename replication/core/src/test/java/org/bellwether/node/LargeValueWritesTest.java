@@ -48,8 +48,8 @@ class LargeValueWritesTest {
     private RunningNode node;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, 2);
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new LocalCluster(directory, 2);
         cluster.awaitReady();
         node = cluster.replica();
     }
@@ -106,8 +106,8 @@ class LargeValueWritesTest {
     }
 
     @Test
-    void anExhaustedNodeRejectsAnIncompleteUploadWhole(@TempDir Path folder) throws Exception {
-        try (var two = new LocalCluster(folder, 2)) {
+    void anExhaustedNodeRejectsAnIncompleteUploadWhole(@TempDir Path directory) throws Exception {
+        try (var two = new LocalCluster(directory, 2)) {
             two.awaitReady();
             var replica = two.replica();
             replica.store.put(KEY, SHORT).join();
@@ -190,9 +190,9 @@ class LargeValueWritesTest {
 
     @Test
     @Tag("long")
-    void readersSeeTheOldValueOrTheWholeNewOne_whileTheLeaderStops(@TempDir Path folder)
+    void readersSeeTheOldValueOrTheWholeNewOne_whileTheLeaderStops(@TempDir Path directory)
             throws Exception {
-        try (var three = new LocalCluster(folder, 3)) {
+        try (var three = new LocalCluster(directory, 3)) {
             three.awaitReady();
             var leader = three.leader();
             var replica = three.replica();

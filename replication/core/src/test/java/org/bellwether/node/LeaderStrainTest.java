@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 class LeaderStrainTest {
     @Test
     void aLeaderWithLargeRequestsGetsMoreThanTheLongestElectionTimeout_andIsThenReplaced(
-            @TempDir Path folder) throws Exception {
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+            @TempDir Path directory) throws Exception {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();

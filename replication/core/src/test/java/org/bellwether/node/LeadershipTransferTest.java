@@ -35,7 +35,7 @@ class LeadershipTransferTest {
     private static final Bytes KEY = Bytes.utf8("k");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static Outcome put(RunningNode at, String value) {
         return at.store.write(new Command.Put(KEY, Bytes.utf8(value)), TIMEOUT).join();
@@ -43,7 +43,7 @@ class LeadershipTransferTest {
 
     @Test
     void transferElectsAnotherLeader() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var old = cluster.leader();
             var done = new CompletableFuture<Boolean>();
@@ -57,7 +57,7 @@ class LeadershipTransferTest {
     /// The other node may still take over later.
     @Test
     void outcomeOfAnUnfinishedTransferIsUnknown() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var next = cluster.replica();
@@ -73,7 +73,7 @@ class LeadershipTransferTest {
     @Test
     @Tag("integration")
     void transferIsRepeatedUntilItsTimeout() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var old = cluster.leader();
             var next = cluster.replica();
@@ -93,7 +93,7 @@ class LeadershipTransferTest {
     /// A client that then asks the new leader is not sent to another node.
     @Test
     void transferIsCompleteWhenTheNewLeaderServes() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var old = cluster.leader();
             var next = cluster.replica();
@@ -126,7 +126,7 @@ class LeadershipTransferTest {
     /// The new leader has the entry and commits it.
     @Test
     void writeAppendedBeforeATransferGetsItsOutcome() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var old = cluster.leader();
             var next = cluster.replica();
@@ -161,7 +161,7 @@ class LeadershipTransferTest {
         var patient = new ClusterConfig(Duration.ofMillis(10), Duration.ofMillis(50),
                 Duration.ofSeconds(3), Duration.ofMillis(50), Duration.ofSeconds(20),
                 Duration.ofMinutes(10));
-        try (var cluster = new LocalCluster(folder, 3, patient)) {
+        try (var cluster = new LocalCluster(directory, 3, patient)) {
             cluster.awaitReady();
             var old = cluster.leader();
             var next = cluster.replica();
@@ -184,7 +184,7 @@ class LeadershipTransferTest {
 
     @Test
     void transferIsRefusedWhenAnotherNodeIsElected() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var old = cluster.leader();
             var replicas = cluster.nodes().stream().filter(each -> each != old).toList();
@@ -203,7 +203,7 @@ class LeadershipTransferTest {
     /// Other nodes send nothing to a removed node, not even the outcomes of its writes.
     @Test
     void leavingNodeFirstGetsTheOutcomesOfItsWrites() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var leaving = cluster.replica();
@@ -225,7 +225,7 @@ class LeadershipTransferTest {
     /// The leader starts the next change in the turn in which it answers the removal. The link must outlast that answer.
     @Test
     void leavingNodeGetsItsOutcomeAlthoughAnotherChangeFollows() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var leaving = cluster.replica();
@@ -243,7 +243,7 @@ class LeadershipTransferTest {
 
     @Test
     void nodeContinuesWhenItsRemovalIsRefused() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             var only = cluster.leader();
             assertInstanceOf(Outcome.Refused.class, only.store

@@ -34,7 +34,7 @@ class LeaseReadsTest {
     private static final Bytes KEY = Bytes.utf8("key");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /// Whether the node answers within one task of its loop, so without asking another node.
     private static boolean answersAlone(RunningNode at) {
@@ -64,7 +64,7 @@ class LeaseReadsTest {
 
     @Test
     void onlyTheLeaderAnswersAlone_andOnlyWhileLeaseReadsAreOn() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             awaitLatestVersion(cluster);
             var leader = cluster.leader();
@@ -94,7 +94,7 @@ class LeaseReadsTest {
         var slow = new ClusterConfig(Duration.ofMillis(10), Duration.ofMillis(100),
                 Duration.ofSeconds(3), Duration.ofMillis(50), Duration.ofSeconds(20),
                 Duration.ZERO);
-        try (var cluster = new LocalCluster(folder, 3, slow)) {
+        try (var cluster = new LocalCluster(directory, 3, slow)) {
             cluster.awaitReady();
             awaitLatestVersion(cluster);
             var old = cluster.leader();
@@ -122,7 +122,7 @@ class LeaseReadsTest {
         var seen = new ArrayList<Revision>();
         for (int i = 0; i < reads; i++)
             seen.add(Revision.NONE);
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             awaitLatestVersion(cluster);
             var leader = cluster.leader();
@@ -156,7 +156,7 @@ class LeaseReadsTest {
 
     @Test
     void transferEndsTheLease_andTheNextLeaderGetsItsOwn() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             awaitLatestVersion(cluster);
             var old = cluster.leader();
@@ -173,7 +173,7 @@ class LeaseReadsTest {
 
     @Test
     void settingSurvivesARestart() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             awaitLatestVersion(cluster);
             setLeaseReads(cluster.leader(), true);
             var only = cluster.leader();

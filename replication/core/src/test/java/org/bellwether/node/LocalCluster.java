@@ -38,7 +38,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.store.StoreFutures;
 import org.bellwether.api.Versioned;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -77,7 +77,7 @@ public final class LocalCluster implements AutoCloseable {
     private static final LogConfig LOG_CONFIG = new LogConfig(1 << 20, 0, 1 << 18);
 
     private final MemoryNetwork network = new MemoryNetwork(Limits.DEFAULT);
-    private final Path folder;
+    private final Path directory;
     private final CallTable calls;
     private final Function<String, ThreadLoop> loops;
     private final ClusterConfig config;
@@ -103,8 +103,8 @@ public final class LocalCluster implements AutoCloseable {
         public final ThreadLoop loop;
         final ExecutorService diskThread;
         final ExecutorService background;
-        final FolderDisk tables;
-        final FolderDisk folderDisk;
+        final DirectoryDisk tables;
+        final DirectoryDisk directoryDisk;
         final FaultyDisk disk;
         public final FaultyStorage storage;
         public final FaultyTransport transport;
@@ -120,9 +120,9 @@ public final class LocalCluster implements AutoCloseable {
                     .newSingleThreadExecutor(Thread.ofPlatform().daemon(true).factory());
             this.background = Executors
                     .newSingleThreadExecutor(Thread.ofPlatform().daemon(true).factory());
-            this.folderDisk = new FolderDisk(folder.resolve(self.name()));
-            this.tables = new FolderDisk(folder.resolve(self.name()).resolve("tables"));
-            this.disk = new FaultyDisk(folderDisk);
+            this.directoryDisk = new DirectoryDisk(directory.resolve(self.name()));
+            this.tables = new DirectoryDisk(directory.resolve(self.name()).resolve("tables"));
+            this.disk = new FaultyDisk(directoryDisk);
             var identity = new Identity(self.id(), membership.cluster());
             if (!SegmentedLog.exists(disk)) {
                 SegmentedLog.create(disk, LOG_CONFIG, identity, membership.bootstrapEntry());
@@ -246,47 +246,49 @@ public final class LocalCluster implements AutoCloseable {
             loop.close();
             diskThread.shutdown();
             background.shutdown();
-            folderDisk.close();
+            directoryDisk.close();
             tables.close();
         }
     }
 
-    public LocalCluster(Path folder, int nodes) throws Exception {
-        this(folder, nodes, STEADY);
+    public LocalCluster(Path directory, int nodes) throws Exception {
+        this(directory, nodes, STEADY);
     }
 
-    public LocalCluster(Path folder, CallTable calls, int nodes) throws Exception {
-        this(folder, calls, nodes, STEADY, MaintenanceConfig.DEFAULT,
+    public LocalCluster(Path directory, CallTable calls, int nodes) throws Exception {
+        this(directory, calls, nodes, STEADY, MaintenanceConfig.DEFAULT,
                 RulesVersion.NEWEST);
     }
 
-    public LocalCluster(Path folder, int nodes, ClusterConfig config) throws Exception {
-        this(folder, nodes, config, MaintenanceConfig.DEFAULT);
+    public LocalCluster(Path directory, int nodes, ClusterConfig config) throws Exception {
+        this(directory, nodes, config, MaintenanceConfig.DEFAULT);
     }
 
-    public LocalCluster(Path folder, int nodes, ClusterConfig config, MaintenanceConfig maintenance)
+    public LocalCluster(Path directory, int nodes, ClusterConfig config,
+            MaintenanceConfig maintenance)
             throws Exception {
-        this(folder, nodes, config, maintenance, RulesVersion.NEWEST);
+        this(directory, nodes, config, maintenance, RulesVersion.NEWEST);
     }
 
-    public LocalCluster(Path folder, int nodes, ClusterConfig config, MaintenanceConfig maintenance,
+    public LocalCluster(Path directory, int nodes, ClusterConfig config,
+            MaintenanceConfig maintenance,
             int machineVersion) throws Exception {
-        this(folder, NoCalls.TABLE, nodes, config, maintenance, machineVersion);
+        this(directory, NoCalls.TABLE, nodes, config, maintenance, machineVersion);
     }
 
-    public LocalCluster(Path folder, CallTable calls, int nodes, ClusterConfig config,
+    public LocalCluster(Path directory, CallTable calls, int nodes, ClusterConfig config,
             MaintenanceConfig maintenance, int machineVersion) throws Exception {
-        this(folder, calls, nodes, config, maintenance, machineVersion, ThreadLoop::new);
+        this(directory, calls, nodes, config, maintenance, machineVersion, ThreadLoop::new);
     }
 
     /// @param loops returns the loop for the node with a name
-    public LocalCluster(Path folder, CallTable calls, int nodes, ClusterConfig config,
+    public LocalCluster(Path directory, CallTable calls, int nodes, ClusterConfig config,
             MaintenanceConfig maintenance, int machineVersion, Function<String, ThreadLoop> loops)
             throws Exception {
         this.loops = loops;
         this.calls = calls;
         this.machineVersion = machineVersion;
-        this.folder = folder;
+        this.directory = directory;
         this.config = config;
         this.maintenance = maintenance;
         var members = new ArrayList<Member>();
@@ -304,8 +306,9 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /// Returns a stopped cluster whose logs have a version below the floor, and one write.
-    public static LocalCluster belowFloor(Path folder, int nodes, int version) throws Exception {
-        var cluster = new LocalCluster(folder, nodes, STEADY, MaintenanceConfig.DEFAULT, version);
+    public static LocalCluster belowFloor(Path directory, int nodes, int version) throws Exception {
+        var cluster = new LocalCluster(directory, nodes, STEADY, MaintenanceConfig.DEFAULT,
+                version);
         cluster.machineVersion = RulesVersion.NEWEST;
         return cluster;
     }
@@ -313,7 +316,7 @@ public final class LocalCluster implements AutoCloseable {
     private void createOldLog(Member member) throws IOException {
         var now = new Stamp(wallMillis(), machineVersion < RulesVersion.V4 ? 0 : wallMillis());
         var put = CommandCodec.encode(new Command.Put(OLD_KEY, OLD_KEY));
-        try (var disk = new FolderDisk(folder.resolve(member.name()))) {
+        try (var disk = new DirectoryDisk(directory.resolve(member.name()))) {
             SegmentedLog.create(disk, LOG_CONFIG, new Identity(member.id(), membership.cluster()),
                     List.of(membership.bootstrapEntry(),
                             Entry.of(new Position(1, 2), Entry.Kind.COMMANDS,

@@ -38,7 +38,7 @@ class MembershipChangeTest {
     private static final Bytes KEY = Bytes.utf8("k");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static Outcome write(RunningNode at, Command command) {
         return at.store.write(command, TIMEOUT).join();
@@ -78,7 +78,7 @@ class MembershipChangeTest {
     /// The log of the new node begins with an older membership of one node.
     @Test
     void joiningNodeShowsTheMembershipOfItsJoinRecord() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.join(cluster.leader(), "n2");
             cluster.beforeStart = node -> node.transport.isolated = true;
             var joined = cluster.join(cluster.leader(), "n3");
@@ -94,7 +94,7 @@ class MembershipChangeTest {
 
     @Test
     void clusterGrowsFromOneNodeToFiveAndShrinksAgain() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var first = cluster.leader();
             put(first, "one");
             for (int size = 2; size <= 5; size++) {
@@ -125,7 +125,7 @@ class MembershipChangeTest {
 
     @Test
     void repeatedRequestJoinsOnce() throws Exception {
-        try (var cluster = new LocalCluster(folder, 2)) {
+        try (var cluster = new LocalCluster(directory, 2)) {
             var join = new Command.Join(new UUID(1, 1), "", new Address("memory", 50),
                     new Address("memory", 51));
             var once = assertInstanceOf(Outcome.Applied.class, write(cluster.leader(), join));
@@ -141,7 +141,7 @@ class MembershipChangeTest {
     /// The node would have lost its votes and the entries that it acknowledged.
     @Test
     void nodeThatHasVotedCannotJoinAgainWithItsNonce() throws Exception {
-        try (var cluster = new LocalCluster(folder, 2)) {
+        try (var cluster = new LocalCluster(directory, 2)) {
             var third = cluster.join(cluster.leader(), "third");
             Await.eagerly("a third voter", () -> voters(cluster.leader()) == 3);
             var again = new Command.Join(new UUID(8, third.self.peer().port()), "third",
@@ -154,7 +154,7 @@ class MembershipChangeTest {
 
     @Test
     void usedNameOrAddressIsRefused() throws Exception {
-        try (var cluster = new LocalCluster(folder, 2)) {
+        try (var cluster = new LocalCluster(directory, 2)) {
             var free = new Address("memory", 50);
             assertEquals("there is a node named n2 already", refusal(write(cluster.leader(),
                     new Command.Join(new UUID(1, 1), "n2", free, free))));
@@ -168,7 +168,7 @@ class MembershipChangeTest {
     @Tag("integration")
     void deadVoterIsReplaced() throws Exception {
         var config = ClusterConfig.DEFAULT.withDeadAfter(Duration.ofSeconds(2));
-        try (var cluster = new LocalCluster(folder, 3, config)) {
+        try (var cluster = new LocalCluster(directory, 3, config)) {
             var spare = cluster.join(cluster.leader(), "spare");
             Await.eagerly("the joined node to be ready",
                     () -> spare.view().notReady() == null);
@@ -195,7 +195,7 @@ class MembershipChangeTest {
     @Tag("integration")
     void deadVoterStaysIfReplacementIsOff() throws Exception {
         var config = ClusterConfig.DEFAULT.withDeadAfter(Duration.ZERO);
-        try (var cluster = new LocalCluster(folder, 3, config)) {
+        try (var cluster = new LocalCluster(directory, 3, config)) {
             var spare = cluster.join(cluster.leader(), "spare");
             Await.eagerly("the joined node to be ready",
                     () -> spare.view().notReady() == null);
@@ -216,7 +216,7 @@ class MembershipChangeTest {
 
     @Test
     void leaderCanBeRemoved() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             var old = cluster.leader();
             var outcome = write(old, new Command.Remove(old.self.id()));
             assertInstanceOf(Outcome.Applied.class, outcome, outcome::toString);
@@ -230,7 +230,7 @@ class MembershipChangeTest {
     /// The replica is promoted first, so there are two voters for a moment, although one is next.
     @Test
     void onlyVoterCanBeRemovedWhenAReplicaHasCaughtUp() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var first = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, write(first, new Command.SetVoters(1)));
             put(first, "kept");
@@ -252,7 +252,7 @@ class MembershipChangeTest {
 
     @Test
     void lastVoterAndUnknownNodesCannotBeRemoved() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var only = cluster.leader();
             assertEquals("it is the only voter, and no replica has caught up to replace it",
                     refusal(write(only, new Command.Remove(only.self.id()))));
@@ -263,7 +263,7 @@ class MembershipChangeTest {
 
     @Test
     void removalThatLeavesNoMajorityIsRefused() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             var leader = cluster.leader();
             var silent = cluster.replica();
             var other = cluster.nodes().stream()
@@ -281,7 +281,7 @@ class MembershipChangeTest {
 
     @Test
     void numberOfVotersFollowsTheSetting() throws Exception {
-        try (var cluster = new LocalCluster(folder, 5)) {
+        try (var cluster = new LocalCluster(directory, 5)) {
             awaitVoters(cluster, 5);
             assertInstanceOf(Outcome.Applied.class,
                     write(cluster.replica(), new Command.SetVoters(2)));
@@ -298,7 +298,7 @@ class MembershipChangeTest {
 
     @Test
     void leadershipIsTransferredToTheRequestedNode() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             var old = cluster.leader();
             var next = cluster.replica();
             // The third node forwards the request.
@@ -314,7 +314,7 @@ class MembershipChangeTest {
 
     @Test
     void newAddressesAreKnownToEveryNode() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             var moved = cluster.replica();
             var peer = moved.self.peer();
             var http = new Address("elsewhere", 80);

@@ -64,7 +64,7 @@ class NodeDiskTest {
     private static final Bytes SMALL = Bytes.wrap(new byte[8_000]);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static Outcome put(RunningNode at, Bytes value) {
         return at.store.write(new Command.Put(KEY, value), TIMEOUT).join();
@@ -76,7 +76,7 @@ class NodeDiskTest {
 
     @Test
     void fullDiskRefusesWritesServesReadsAndRecovers() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var node = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(node, Bytes.utf8("small")));
             node.disk.full = true;
@@ -98,7 +98,7 @@ class NodeDiskTest {
             Await.eagerly("an accepted write",
                     () -> put(node, Bytes.utf8("again")) instanceof Outcome.Applied);
         }
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var read = cluster.leader().store
                     .read(new Read.Get(KEY), Consistency.LINEARIZABLE, TIMEOUT).join();
             var found = assertInstanceOf(Result.Found.class,
@@ -110,7 +110,7 @@ class NodeDiskTest {
     /// For example, tables in memory that take half of the heap.
     @Test
     void tablesWithoutRoomAcceptOnlyDeletes() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var node = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(node, SMALL));
             node.storage.lacksRoom = true;
@@ -126,7 +126,7 @@ class NodeDiskTest {
 
     @Test
     void tablesWithoutRoomAcceptRemovalsWithAnIdempotencyKey() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             var node = cluster.leader();
             var keys = Stream.of("a", "b", "c").map(Bytes::utf8).toList();
@@ -165,7 +165,7 @@ class NodeDiskTest {
 
     @Test
     void everyNodeShowsThatTheDiskOfAReplicaIsFull() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();
@@ -190,7 +190,7 @@ class NodeDiskTest {
     @Test
     void clusterContinuesWhileAReplicaHasNoSpaceForEntries() throws Exception {
         var released = new CompletableFuture<Void>();
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();
@@ -215,7 +215,7 @@ class NodeDiskTest {
     @Test
     void everyNodeShowsThatTheDiskOfAReplicaIsSlow() throws Exception {
         var released = new CompletableFuture<Void>();
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();
@@ -245,7 +245,7 @@ class NodeDiskTest {
     /// Entries that cannot be committed would delay the deletes that free space.
     @Test
     void leaderRefusesWritesWhenAMajorityHasNoSpace() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(leader, Bytes.utf8("small")));
@@ -265,7 +265,7 @@ class NodeDiskTest {
 
     @Test
     void readTimesOutWhileTheDiskHangs() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var node = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(node, SMALL));
             node.storage.loadsHang = true;
@@ -290,7 +290,7 @@ class NodeDiskTest {
     /// One segment is reserved for deletes and membership changes. The node continues even when that is full.
     @Test
     void fullDiskAcceptsDeletesAndMembershipChangesUntilTheReservedSpaceIsUsed() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var node = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(node, Bytes.utf8("small")));
             node.disk.full = true;
@@ -323,7 +323,7 @@ class NodeDiskTest {
 
     @Test
     void upgradeFollowsASlowWriteThatUsesUpTheReservedSpace() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             put(cluster.leader(), Bytes.wrap(new byte[16 << 10])).orThrow();
             cluster.machineVersion = RulesVersion.NEWEST + 1;
             MachineUpgradeTest.restart(cluster, cluster.leader());
@@ -341,7 +341,7 @@ class NodeDiskTest {
             });
             Await.eagerly("the announcement and the next segment",
                     () -> node.store.cluster().join().rules().upgradeAt() != null
-                            && Files.exists(folder.resolve(node.self.name(), "spare")));
+                            && Files.exists(directory.resolve(node.self.name(), "spare")));
 
             ScriptExecutionTest.send(node, "slow").join().orThrow();
             long later = cluster.wallMillis() + 3 * LocalCluster.STEADY.heartbeat().toMillis();
@@ -354,7 +354,7 @@ class NodeDiskTest {
 
     @Test
     void rollbackCancelsTheFinalizationWhileTheLogIsFull() throws Exception {
-        try (var cluster = new LocalCluster(folder, 4)) {
+        try (var cluster = new LocalCluster(directory, 4)) {
             MachineUpgradeTest.announceNextVersion(cluster);
             var leader = cluster.leader();
             var replicas = cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
@@ -384,7 +384,7 @@ class NodeDiskTest {
     @ParameterizedTest
     @EnumSource(value = CommitFault.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void committedEntriesWaitForCongestedTables(CommitFault fault) throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var node = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(node, Bytes.utf8("before")));
             var before = local(node);
@@ -411,7 +411,7 @@ class NodeDiskTest {
 
     @Test
     void startWaitsForCongestedTables() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var node = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(node, Bytes.utf8("kept")));
             node.stop();
@@ -477,8 +477,8 @@ class NodeDiskTest {
 
     @ParameterizedTest
     @EnumSource(Reader.class)
-    void damagedTablesAreReportedToTheClient_andStopNoNode(Reader reader) throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+    void corruptTablesAreReportedToTheClient_andStopNoNode(Reader reader) throws Exception {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var node = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(node, SMALL));
             cluster.awaitReady();
@@ -495,7 +495,7 @@ class NodeDiskTest {
     @ParameterizedTest
     @EnumSource(Reader.class)
     void readRefusedByCongestedTablesDoesNotStopTheNode(Reader reader) throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var node = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(node, SMALL));
             cluster.awaitReady();
@@ -514,7 +514,7 @@ class NodeDiskTest {
     /// Recover from fsync Failures?"), so the node does not try again.
     @Test
     void failedSyncStopsTheNodeAndAcknowledgesNothing() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             var node = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(node, Bytes.utf8("kept")));
             node.disk.syncFails = true;
@@ -532,7 +532,7 @@ class NodeDiskTest {
 
     @Test
     void clusterContinuesWithoutANodeWhoseDiskFailed() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             assertInstanceOf(Outcome.Applied.class, put(cluster.leader(), Bytes.utf8("before")));
             var failing = cluster.leader();
             failing.disk.syncFails = true;
@@ -547,7 +547,7 @@ class NodeDiskTest {
     /// `WAIT` counts the replicas that the leader reports to have applied a write.
     @Test
     void leaderDoesNotReportEntriesThatWaitForCongestedTables() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();

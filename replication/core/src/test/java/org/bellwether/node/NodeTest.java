@@ -39,14 +39,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Requests to real nodes with real folders, in one process.
+/// Requests to real nodes with real directories, in one process.
 @Timeout(120)
 class NodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Bytes KEY = Bytes.utf8("k");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static Outcome put(RunningNode at, Bytes key, String value) {
         return at.store.write(new Command.Put(key, Bytes.utf8(value)), TIMEOUT).join();
@@ -62,7 +62,7 @@ class NodeTest {
 
     @Test
     void writeThroughAnyNodeIsReadOnEveryNode() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             int revision = 0;
             for (var writer : cluster.nodes()) {
                 var outcome = put(writer, KEY, writer.self.name());
@@ -80,7 +80,7 @@ class NodeTest {
         var heartbeat = Duration.ofMinutes(1);
         var config = new ClusterConfig(Duration.ofMillis(10), heartbeat, heartbeat.multipliedBy(5),
                 Duration.ofMillis(50), heartbeat.multipliedBy(20), Duration.ZERO);
-        try (var cluster = new LocalCluster(folder, 1, config)) {
+        try (var cluster = new LocalCluster(directory, 1, config)) {
             var node = cluster.nodes().getFirst();
             assertInstanceOf(Outcome.Applied.class, put(node, KEY, "1"));
             assertNull(node.view().notReady());
@@ -94,7 +94,7 @@ class NodeTest {
         var slow = new ClusterConfig(tick, tick, tick.multipliedBy(5), tick,
                 Duration.ofSeconds(20), Duration.ZERO);
         int writes = 40;
-        try (var cluster = new LocalCluster(folder, 2, slow)) {
+        try (var cluster = new LocalCluster(directory, 2, slow)) {
             var leader = cluster.leader();
             var replica = cluster.replica();
             cluster.awaitReady();
@@ -111,7 +111,7 @@ class NodeTest {
 
     @Test
     void soleVoterServesRequests() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             assertInstanceOf(Outcome.Applied.class, put(cluster.leader(), KEY, "v"));
             assertEquals("v", get(cluster.leader(), Consistency.LINEARIZABLE));
         }
@@ -119,7 +119,7 @@ class NodeTest {
 
     @Test
     void writesSurviveTheLossOfTheLeaderAndARestartOfAllNodes() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             var first = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(first, KEY, "before"));
             first.stop();
@@ -128,7 +128,7 @@ class NodeTest {
             var back = cluster.start(first.self);
             assertEquals("after", get(back, Consistency.LINEARIZABLE));
         }
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             assertEquals("after", get(cluster.replica(), Consistency.LINEARIZABLE));
             cluster.awaitReady();
             for (var node : cluster.nodes())
@@ -138,7 +138,7 @@ class NodeTest {
 
     @Test
     void conditionIsCheckedWhenTheWriteIsApplied() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             var replica = cluster.replica();
             var create = new Command.Put(KEY, Bytes.utf8("1"), Condition.ABSENT);
             assertInstanceOf(Outcome.Applied.class, replica.store.write(create, TIMEOUT).join());
@@ -152,7 +152,7 @@ class NodeTest {
 
     @Test
     void concurrentWritesGetTheirOwnOutcomes() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var answers = new ArrayList<CompletableFuture<Outcome>>();
             for (int i = 0; i < 3000; i++) {
@@ -176,7 +176,7 @@ class NodeTest {
     /// Together they exceed what the leader takes at once, so the replicas forward them little by little.
     @Test
     void largeWritesThroughAllReplicasAreApplied() throws Exception {
-        try (var cluster = new LocalCluster(folder, 5)) {
+        try (var cluster = new LocalCluster(directory, 5)) {
             var leader = cluster.leader();
             var value = Bytes.wrap(new byte[Limits.DEFAULT.valueBytesMax()]);
             int each = Limits.DEFAULT.inboxBytesMax() / value.length() - 1;
@@ -192,7 +192,7 @@ class NodeTest {
 
     @Test
     void shortTimeoutDoesNotEndOtherWrites() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var writer = cluster.replica();
@@ -218,7 +218,7 @@ class NodeTest {
 
     @Test
     void waitingScanEndsAtItsTimeoutAndWhenTheNodeStops() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             var only = cluster.leader();
             var held = new CountDownLatch(1);
@@ -245,7 +245,7 @@ class NodeTest {
 
     @Test
     void unreadableRowStopsTheNode() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             var only = cluster.leader();
             put(only, KEY, "v");
@@ -259,7 +259,7 @@ class NodeTest {
     @Test
     @Tag("integration")
     void noRequestSucceedsWithoutAMajority() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             assertInstanceOf(Outcome.Applied.class, put(cluster.leader(), KEY, "v"));
             cluster.replica().stop();
             cluster.replica().stop();
@@ -278,7 +278,7 @@ class NodeTest {
 
     @Test
     void emptyAndTooLongKeysAreRefused() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             var node = cluster.leader();
             var refused = assertInstanceOf(Outcome.Refused.class,
@@ -290,16 +290,16 @@ class NodeTest {
 
     /// The node has lost entries that it acknowledged, and gets them again. Operators should never do this.
     @Test
-    void nodeCatchesUpAfterItsOldFolderWasRestored() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+    void nodeCatchesUpAfterItsOldDirectoryWasRestored() throws Exception {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             put(leader, KEY, "before");
             awaitCaughtUp(cluster);
             var replica = cluster.replica();
             replica.stop();
-            var its = folder.resolve(replica.self.name());
-            var old = folder.resolve("old");
+            var its = directory.resolve(replica.self.name());
+            var old = directory.resolve("old");
             copy(its, old);
             cluster.start(replica.self);
             assertInstanceOf(Outcome.Applied.class,
@@ -316,10 +316,10 @@ class NodeTest {
         }
     }
 
-    /// Two of three nodes have lost a committed entry: one was down, and the other one gets an old folder.
+    /// Two of three nodes have lost a committed entry: one was down, and the other one gets an old directory.
     @Test
     void aLeaderThatLostCommittedEntriesIsReported() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var witness = cluster.leader();
             var down = cluster.replica();
@@ -327,8 +327,8 @@ class NodeTest {
             var forgetful = cluster.replica();
             put(witness, KEY, "before");
             forgetful.stop();
-            var its = folder.resolve(forgetful.self.name());
-            var old = folder.resolve("old");
+            var its = directory.resolve(forgetful.self.name());
+            var old = directory.resolve("old");
             copy(its, old);
             var again = cluster.start(forgetful.self);
             assertInstanceOf(Outcome.Applied.class, put(again, KEY, "after"));
@@ -342,7 +342,7 @@ class NodeTest {
             copy(old, its);
             cluster.start(forgetful.self);
             cluster.start(down.self);
-            // The old folder has forgotten its votes, so a term could be used twice.
+            // The old directory has forgotten its votes, so a term could be used twice.
             while (cluster.leader().view().term() <= term) {
                 var leader = cluster.leader();
                 leader.stop();
@@ -374,8 +374,8 @@ class NodeTest {
         }
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (var paths = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        try (var paths = Files.walk(directory)) {
             for (var path : paths.sorted(Comparator.reverseOrder()).toList())
                 Files.delete(path);
         }

@@ -34,7 +34,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -112,10 +112,10 @@ class OlderSnapshotTest implements Loop, Transport {
     }
 
     @BeforeEach
-    void start(@TempDir Path folder) throws IOException {
+    void start(@TempDir Path directory) throws IOException {
         var identity = new Identity(REPLICA, MEMBERS.cluster());
         var config = new LogConfig(1 << 20, 0, 1 << 18);
-        var logDisk = new FolderDisk(folder);
+        var logDisk = new DirectoryDisk(directory);
         SegmentedLog.create(logDisk, config, identity, MEMBERS.bootstrapEntry());
         node = new Node(new NodeParts(
                 new NodeSettings(identity, JoinRecord.of(MEMBERS.members().getFirst()),

@@ -49,22 +49,22 @@ class PeerIntegrityTest {
         try (var cluster = new LocalCluster(dir, 3)) {
             write(cluster);
             awaitAllKnowEachOther(cluster);
-            var damaged = cluster.replica();
-            var id = damaged.self.id();
-            var others = cluster.nodes().stream().filter(node -> !node.equals(damaged)).toList();
+            var corrupt = cluster.replica();
+            var id = corrupt.self.id();
+            var others = cluster.nodes().stream().filter(node -> !node.equals(corrupt)).toList();
             var mayRepair = new CompletableFuture<Void>();
             // The timeout lets a failed test close the node.
-            damaged.background.execute(mayRepair.orTimeout(1, TimeUnit.MINUTES)::join);
+            corrupt.background.execute(mayRepair.orTimeout(1, TimeUnit.MINUTES)::join);
 
-            damaged.loop.execute(() -> damaged.node.integrity().reportScrub(() -> SCRUBBED));
-            damaged.addWrongRow();
+            corrupt.loop.execute(() -> corrupt.node.integrity().reportScrub(() -> SCRUBBED));
+            corrupt.addWrongRow();
             write(cluster);
 
             for (var node : others) {
                 Await.eagerly("the damage is known",
-                        () -> ask(node, known -> known.hasDamagedTables(id)));
+                        () -> ask(node, known -> known.hasCorruptTables(id)));
                 assertTrue(node.store.cluster().join().warnings().stream().anyMatch(
-                        text -> text.startsWith(damaged.self.name() + ": its data is corrupt")));
+                        text -> text.startsWith(corrupt.self.name() + ": its data is corrupt")));
             }
             mayRepair.complete(null);
             var repaired = Optional.of(new NodeIntegrity(TableState.INTACT, SCRUBBED));

@@ -40,9 +40,9 @@ class QuorumProgressTest {
 
     @Test
     void patientCallersOnAllNodesWaitForABusyLeader_andOthersKeepTheirDeadlines(
-            @TempDir Path folder)
+            @TempDir Path directory)
             throws Exception {
-        try (var cluster = new LocalCluster(folder, 2)) {
+        try (var cluster = new LocalCluster(directory, 2)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();

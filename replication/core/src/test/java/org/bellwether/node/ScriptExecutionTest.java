@@ -39,7 +39,7 @@ public class ScriptExecutionTest {
     public static final Bytes KEY = Bytes.utf8("counter");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     public static Bytes run(Bytes code, Draft draft) {
         long number = numberIn(draft.perform(new Read.Get(KEY)));
@@ -108,7 +108,7 @@ public class ScriptExecutionTest {
 
     @Test
     void scriptsAndCommandsOfAllNodesSeeEachOther_inTheOrderOfTheirNode() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var sent = new LinkedHashMap<RunningNode, List<CompletableFuture<Outcome>>>();
             for (int i = 0; i < 300; i++) {
@@ -132,7 +132,7 @@ public class ScriptExecutionTest {
 
     @Test
     void scriptThatIsStoppedLeavesNothing_notEvenForTheNextOne() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             var node = cluster.leader();
             var sent = Stream.of("add", "discard", "add", "fail", "flood", "add")
@@ -147,7 +147,7 @@ public class ScriptExecutionTest {
 
     @Test
     void expiryCatchesUpBetweenLongScripts() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             var node = cluster.leader();
             var puts = IntStream.range(0, 40 * Limits.DUE_KEYS_MAX).<Command.Single>mapToObj(
@@ -163,7 +163,7 @@ public class ScriptExecutionTest {
 
     @Test
     void scriptThatChangesTooMuchIsRefusedWhole() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             var node = cluster.leader();
             assertTrue(send(node, "fill").join() instanceof Outcome.Refused(Refusal.OverLimit _));
@@ -178,7 +178,7 @@ public class ScriptExecutionTest {
     @ParameterizedTest
     @ValueSource(strings = {"disk", "tables"})
     void withoutSpace_scriptsOnlyReadAndDelete(String full) throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             var node = cluster.leader();
             assertEquals(1, numberIn(send(node, "add").join()));
@@ -202,7 +202,7 @@ public class ScriptExecutionTest {
 
     @Test
     void scriptsWaitForTheFirstRulesOfANewCluster() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             assertEquals(1, numberIn(send(cluster.nodes().getFirst(), "add").join()));
         }
     }

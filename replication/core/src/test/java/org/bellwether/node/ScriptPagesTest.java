@@ -31,7 +31,7 @@ class ScriptPagesTest {
     private static final int[] LENGTHS = {0, 1, 100, 16_383, 16_384, 16_385, 40_000};
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static @Nullable ScriptEdit after(RunningNode at, long version, int length) {
         return CompletableFuture
@@ -46,7 +46,7 @@ class ScriptPagesTest {
     void everyNodeHasTheContent_alsoAfterAllKeysWereDeleted_andAfterARestart() throws Exception {
         long seed = Long.getLong("bellwether.seed", 1);
         var random = new Random(seed);
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var content = new ByteArrayOutputStream();
@@ -76,7 +76,7 @@ class ScriptPagesTest {
 
     @Test
     void scriptsAreNoKeys_andAChangeOfAnotherVersionIsRefused() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             var node = cluster.leader();
             var first = new ScriptEdit(1, Kind.REPLACE, KEY);

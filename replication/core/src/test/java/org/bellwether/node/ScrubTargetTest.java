@@ -13,7 +13,7 @@ import org.bellwether.api.Command;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.integrity.ScrubTarget;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,7 +65,8 @@ class ScrubTargetTest {
             long before = ask(node, ScrubTarget::tablesGeneration);
 
             node.loop.execute(() -> node.node.scrubTarget()
-                    .tablesDamaged(new TableDamage(TableDamage.Severity.BAD_BLOCK, "a test")));
+                    .tablesCorrupted(
+                            new TableCorruption(TableCorruption.Severity.BAD_BLOCK, "a test")));
 
             Await.eagerly("the repair",
                     () -> !node.events(ClusterEvent.Kind.STATE_REPAIRED).isEmpty());

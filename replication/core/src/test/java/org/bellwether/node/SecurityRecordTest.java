@@ -24,7 +24,7 @@ class SecurityRecordTest {
     private static final SecurityRecord FIRST = SecurityRecord.NONE.next(Bytes.utf8("first"));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static SecurityRecord security(RunningNode at) {
         var known = new CompletableFuture<SecurityRecord>();
@@ -47,7 +47,7 @@ class SecurityRecordTest {
 
     @Test
     void everyNodeLearnsTheSettings_alsoAfterARestart() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var heard = new ConcurrentLinkedQueue<SecurityRecord>();
             var replica = cluster.replica();
@@ -66,7 +66,7 @@ class SecurityRecordTest {
 
     @Test
     void changeThatWasMadeFromOlderSettingsIsRefused() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             cluster.awaitReady();
             var node = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, set(node, FIRST));

@@ -34,14 +34,14 @@ class SlowDiskTest {
     private static final Bytes IN_MEMORY = Bytes.utf8("memory");
 
     @TempDir
-    Path folder;
+    Path directory;
     private LocalCluster cluster;
     private RunningNode node;
     private final List<String> answers = new CopyOnWriteArrayList<>();
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new LocalCluster(folder, 1);
+        cluster = new LocalCluster(directory, 1);
         cluster.awaitReady();
         node = cluster.leader();
         write("1", ON_DISK, IN_MEMORY);

@@ -22,7 +22,7 @@ class SlowProcessorTest {
             Duration.ofSeconds(20), Duration.ZERO);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static void starve(RunningNode node, AtomicBoolean ended) {
         if (ended.get()) return;
@@ -41,7 +41,7 @@ class SlowProcessorTest {
     @Test
     void leaderWithoutProcessorTimeIsNamedAndHandsOver() throws Exception {
         var ended = new AtomicBoolean();
-        try (var cluster = new LocalCluster(folder, 3, CONFIG)) {
+        try (var cluster = new LocalCluster(directory, 3, CONFIG)) {
             cluster.awaitReady();
             var starved = cluster.leader();
             starved.loop.execute(() -> starve(starved, ended));

@@ -50,10 +50,10 @@ class SnapshotTest {
             Duration.ZERO, 64 << 20, Duration.ofSeconds(1), 64 * KIB, 0);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private LocalCluster cluster(int nodes) throws Exception {
-        return new LocalCluster(folder, nodes, ClusterConfig.DEFAULT, EAGER);
+        return new LocalCluster(directory, nodes, ClusterConfig.DEFAULT, EAGER);
     }
 
     private static Bytes key(int number) {
@@ -103,7 +103,7 @@ class SnapshotTest {
             // The token is of the latest term, which this node's log holds to its end.
             assertInstanceOf(Outcome.Applied.class, included(node, old));
             node.stop();
-            assertTrue(Files.exists(folder.resolve("n1/base")));
+            assertTrue(Files.exists(directory.resolve("n1/base")));
             var again = cluster.start(node.self);
             cluster.awaitReady();
             for (int i = 200; i < 400; i++)
@@ -224,7 +224,7 @@ class SnapshotTest {
     void oneSnapshotSufficesIfLessThanItsSizeIsWrittenMeanwhile() throws Exception {
         var tight = new MaintenanceConfig(EAGER.flushBytes(), EAGER.flushAfter(), 0, Duration.ZERO,
                 256 * KIB, EAGER.markerEvery(), EAGER.sliceBytes(), 0);
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, tight)) {
+        try (var cluster = new LocalCluster(directory, 1, ClusterConfig.DEFAULT, tight)) {
             var leader = cluster.leader();
             put(leader, 0, 200);
             Await.eagerly("log compaction", () -> base(leader) > 100);
@@ -252,7 +252,7 @@ class SnapshotTest {
         int rate = 4 << 20;
         var slow = new MaintenanceConfig(EAGER.flushBytes(), EAGER.flushAfter(), 0, Duration.ZERO,
                 EAGER.keepBytesMax(), EAGER.markerEvery(), KIB, rate);
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, slow)) {
+        try (var cluster = new LocalCluster(directory, 1, ClusterConfig.DEFAULT, slow)) {
             var leader = cluster.leader();
             put(leader, 0, 400);
             Await.eagerly("log compaction", () -> base(leader) > 100);
@@ -396,7 +396,7 @@ class SnapshotTest {
         int bytesMax = 3 << 20;
         var maintenance = new MaintenanceConfig(EAGER.flushBytes(), EAGER.flushAfter(), 0,
                 Duration.ofHours(1), bytesMax, EAGER.markerEvery(), EAGER.sliceBytes(), 0);
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, maintenance)) {
+        try (var cluster = new LocalCluster(directory, 1, ClusterConfig.DEFAULT, maintenance)) {
             var node = cluster.leader();
             put(node, 0, 130);
             Await.eagerly("durable tables", () -> durable(node) >= 130);
@@ -419,7 +419,7 @@ class SnapshotTest {
         // A transfer no longer counts after 8 MiB; the receiver needs 6 of them.
         var maintenance = new MaintenanceConfig(EAGER.flushBytes(), EAGER.flushAfter(), 0,
                 Duration.ZERO, 8 << 20, EAGER.markerEvery(), EAGER.sliceBytes(), 0);
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, maintenance)) {
+        try (var cluster = new LocalCluster(directory, 1, ClusterConfig.DEFAULT, maintenance)) {
             var leader = cluster.leader();
             put(leader, 0, 400);
             Await.eagerly("log compaction", () -> base(leader) > 100);

@@ -39,15 +39,15 @@ class StalledLogTest {
     private static final Bytes KEY = Bytes.utf8("k");
     private static final Command PUT = new Command.Put(KEY, KEY);
 
-    private Path folder;
+    private Path directory;
     private LocalCluster cluster;
     private CountDownLatch stall = new CountDownLatch(0);
     private Revision onAllDisks;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        this.folder = folder;
-        cluster = new LocalCluster(folder, 3);
+    void start(@TempDir Path directory) throws Exception {
+        this.directory = directory;
+        cluster = new LocalCluster(directory, 3);
         cluster.awaitReady();
         onAllDisks = applied(cluster.leader().store.write(PUT, Ack.ALL, TIMEOUT)).at();
     }
@@ -171,7 +171,7 @@ class StalledLogTest {
         var leader = cluster.leader();
         var stopped = cluster.replica();
         stopped.stop();
-        Files.deleteIfExists(folder.resolve(stopped.self.name(), "spare"));
+        Files.deleteIfExists(directory.resolve(stopped.self.name(), "spare"));
         cluster.beforeStart = node -> node.disk.full = true;
         var replica = cluster.start(stopped.self);
         writeAndRead(replica);

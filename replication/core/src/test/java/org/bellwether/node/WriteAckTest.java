@@ -37,7 +37,7 @@ class WriteAckTest {
     private static final Bytes KEY = Bytes.utf8("k");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static Outcome put(RunningNode at, String value, Ack ack, Duration timeout) {
         return at.store.write(new Command.Put(KEY, Bytes.utf8(value)), ack, timeout).join();
@@ -68,7 +68,7 @@ class WriteAckTest {
 
     @Test
     void writeAcceptedByTheLeaderIsReadOnEveryNodeByItsToken() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             int number = 0;
             for (var writer : List.of(cluster.leader(), cluster.replica())) {
                 var token = accepted(writer, "v" + ++number);
@@ -81,7 +81,7 @@ class WriteAckTest {
 
     @Test
     void revisionIsReadOnEveryNode() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             for (int i = 0; i < 100; i++) {
                 var at = assertInstanceOf(Outcome.Applied.class,
                         put(cluster.replica(), "v" + i, Ack.QUORUM, TIMEOUT)).at();
@@ -93,7 +93,7 @@ class WriteAckTest {
 
     @Test
     void readOfARevisionThatDoesNotExistTimesOut() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             put(cluster.leader(), "v", Ack.QUORUM, TIMEOUT);
             for (var consistency : List.of(new Consistency.AtLeast(new Revision(1_000_000)),
                     new Consistency.Including(new Token(1_000_000, 1_000_000)))) {
@@ -106,7 +106,7 @@ class WriteAckTest {
 
     @Test
     void writeForAllVotersReportsWhetherAllHaveIt() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             for (var writer : cluster.nodes())
                 assertTrue(replicated(writer, TIMEOUT).everywhere());
@@ -124,7 +124,7 @@ class WriteAckTest {
     @Test
     void writesOfOneTurnAreAppliedInOrderWithAnyAck() throws Exception {
         var acks = List.of(Ack.ALL, Ack.QUORUM, Ack.LEADER, Ack.ALL, Ack.LEADER, Ack.QUORUM);
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             for (var writer : cluster.nodes()) {
                 var answers = new CopyOnWriteArrayList<CompletableFuture<Outcome>>();
@@ -151,7 +151,7 @@ class WriteAckTest {
 
     @Test
     void leaderAckIsRefusedForConditionsAndMembershipChanges() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             var create = new Command.Put(KEY, KEY, Condition.ABSENT);
             for (var node : cluster.nodes()) {
                 for (var command : List.of(create, new Command.Batch(List.of(create)),
@@ -172,7 +172,7 @@ class WriteAckTest {
     @Test
     @Tag("integration")
     void writesLostInAFailoverAreReported() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT)) {
             put(cluster.leader(), "kept", Ack.QUORUM, TIMEOUT);
             cluster.awaitReady();
             var old = cluster.leader();
@@ -201,7 +201,7 @@ class WriteAckTest {
     /// The restarted node does not know which entries it acknowledged, but a client with a token does.
     @Test
     void possiblyLostWritesOfARestartedLeaderAreReported() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             put(cluster.leader(), "kept", Ack.QUORUM, TIMEOUT);
             cluster.awaitReady();
             var old = cluster.leader();

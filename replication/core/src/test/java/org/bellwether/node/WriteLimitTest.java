@@ -49,8 +49,8 @@ class WriteLimitTest {
     }
 
     @Test
-    void aWriteIsNotOfferedAgainAfterTheLimitHasFallen(@TempDir Path folder) throws Exception {
-        try (var cluster = new LocalCluster(folder, 2)) {
+    void aWriteIsNotOfferedAgainAfterTheLimitHasFallen(@TempDir Path directory) throws Exception {
+        try (var cluster = new LocalCluster(directory, 2)) {
             awaitLimit(cluster, Limits.WRITE_BYTES_MAX);
             var leader = cluster.leader();
             var replica = cluster.replica();
@@ -76,9 +76,9 @@ class WriteLimitTest {
     }
 
     @Test
-    void aSmallMemberLowersTheLimit_alsoWhileItIsDown_untilItIsRemoved(@TempDir Path folder)
+    void aSmallMemberLowersTheLimit_alsoWhileItIsDown_untilItIsRemoved(@TempDir Path directory)
             throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             awaitLimit(cluster, Limits.WRITE_BYTES_MAX);
 
             cluster.heapBytes = GIB;

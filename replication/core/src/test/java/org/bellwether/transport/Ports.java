@@ -37,7 +37,7 @@ public final class Ports {
     }
 
     private static FileLock lockBlock() {
-        // The same file for all test runs on this machine, whatever their temporary folders are.
+        // The same file for all test runs on this machine, whatever their temporary directories are.
         var file = Path.of("/tmp/bellwether-test-ports");
         try {
             var channel = FileChannel.open(file, StandardOpenOption.CREATE,

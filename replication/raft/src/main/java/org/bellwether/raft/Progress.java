@@ -136,7 +136,7 @@ final class Progress {
     }
 
     /// The follower lacks entries that it had acknowledged: it was started from an older copy of
-    /// its data folder, or the end of its log was unreadable and was truncated. Its disk has broken
+    /// its data directory, or the end of its log was unreadable and was truncated. Its disk has broken
     /// the promise on which Raft depends. Committed entries are safe as long as this leader holds
     /// them, so they are sent again at once.
     void lostAcknowledged(long after) {

@@ -43,7 +43,7 @@ public class Raft {
     private Ballot syncedBallot;
     private long syncedIndex;
     /// The log is known to equal the log of this term's leader up to this index, synced or not. A
-    /// heartbeat commits no entry after it: if the data folder was restored from a copy, the log
+    /// heartbeat commits no entry after it: if the data directory was restored from a copy, the log
     /// may end with entries that no majority ever had.
     private long matchedThrough;
     /// The term in which the log was last truncated or reset.

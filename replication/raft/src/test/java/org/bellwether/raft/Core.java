@@ -138,7 +138,7 @@ final class Core {
         return at > 0 && at <= kept.size() && kept.get((int) at - 1).position().equals(position);
     }
 
-    /// A copy of the node's data folder.
+    /// A copy of the node's data directory.
     record DiskCopy(List<Entry> log, Ballot ballot, long commit) {}
 
     DiskCopy copyDisk() {

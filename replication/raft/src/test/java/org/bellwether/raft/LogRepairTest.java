@@ -185,7 +185,7 @@ class LogRepairTest {
         assertEquals(leader.applied, follower.applied);
     }
 
-    /// An acknowledgement can become false: the data folder was restored from a copy, or an
+    /// An acknowledgement can become false: the data directory was restored from a copy, or an
     /// unreadable last record was taken for a torn tail.
     @Test
     void followerThatLostAcknowledgedEntriesGetsThemAgain() {
@@ -250,7 +250,7 @@ class LogRepairTest {
     /// After a restore, the log may end with entries that no majority ever had, while the leader
     /// still counts the follower's newer acknowledgements.
     @Test
-    void nodeWithARestoredFolderDoesNotCommitItsOldTail() {
+    void nodeWithARestoredDirectoryDoesNotCommitItsOldTail() {
         var n1 = cores.n(1);
         var n2 = cores.n(2);
         cores.link().electAlone(n2);

@@ -14,10 +14,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Golden transcripts: every change of behaviour shows as a difference, for review.
 /// `-Dtranscripts.update=true` writes them again.
 class TranscriptTest {
-    private static final Path FOLDER = Path.of("src", "test", "resources", "transcripts");
+    private static final Path DIRECTORY = Path.of("src", "test", "resources", "transcripts");
 
     static List<String> transcripts() throws IOException {
-        try (var files = Files.list(FOLDER)) {
+        try (var files = Files.list(DIRECTORY)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(".txt")).sorted().toList();
         }
@@ -26,7 +26,7 @@ class TranscriptTest {
     @ParameterizedTest
     @MethodSource("transcripts")
     void coreBehavesAsWritten(String name) throws IOException {
-        var file = FOLDER.resolve(name);
+        var file = DIRECTORY.resolve(name);
         var written = Files.readString(file);
         var now = Transcript.rewritten(written);
         if (Boolean.getBoolean("transcripts.update")) {

@@ -10,7 +10,7 @@ import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.JoinToken;
 import org.bellwether.frontend.tls.ClientTls;
-import org.bellwether.server.folder.AccessFiles;
+import org.bellwether.server.directory.AccessFiles;
 import org.jspecify.annotations.Nullable;
 
 /// How `bell` recognises a cluster, and logs in.

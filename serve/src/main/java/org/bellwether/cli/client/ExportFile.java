@@ -12,7 +12,7 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.redis.dump.RdbFileReader;
 import org.bellwether.redis.dump.RdbFormat;
-import org.bellwether.server.folder.AtomicFile;
+import org.bellwether.server.directory.AtomicFile;
 
 /// An RDB file that a node has exported.
 public record ExportFile(KeyCounter contents, long bytes) {

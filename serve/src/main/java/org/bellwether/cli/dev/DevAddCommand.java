@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// If `bell dev` runs on the folder, this command asks it to start the node, with a request file. The node is then a
-/// child process of `bell dev` and ends with it. Otherwise this command starts the node itself, and locks the folder until
+/// If `bell dev` runs on the directory, this command asks it to start the node, with a request file. The node is then a
+/// child process of `bell dev` and ends with it. Otherwise this command starts the node itself, and locks the directory until
 /// the node has joined.
 @Command(name = "add", description = {
         "Adds a node to the running development cluster.",
@@ -49,27 +49,27 @@ final class DevAddCommand implements Runnable {
 
     @Override
     public void run() {
-        var layout = DevFolder.layout(dir);
+        var layout = DevDirectory.layout(dir);
         if (layout == null)
             throw new Failure(Exit.USAGE, "there is no cluster in " + dir + "; bell dev --dir "
                     + dir + " creates one");
         var larger = larger(layout);
         int number = larger.nodes();
-        var folder = DevLayout.folder(dir, number);
-        NodeProcess.running(folder).ifPresent(running -> {
+        var directory = DevLayout.directory(dir, number);
+        NodeProcess.running(directory).ifPresent(running -> {
             throw new Failure(Exit.USAGE, DevLayout.name(number) + " of " + dir
                     + " is already running as process " + running.pid());
         });
         var contacts = runningNodes(layout);
         larger.refuseTakenPorts(number);
-        if (DevFolder.isHeld(dir)) {
+        if (DevDirectory.isHeld(dir)) {
             ask(number);
-            awaitAnswer(number, folder);
+            awaitAnswer(number, directory);
         } else {
-            startAlone(larger, folder, contacts);
+            startAlone(larger, directory, contacts);
         }
         System.out.println(DevLayout.name(number) + " has joined: http://" + larger.http(number)
-                + ", data in " + folder);
+                + ", data in " + directory);
         var client = new NodeClient(List.of(larger.http(number)), REQUEST_TIMEOUT);
         awaitCaughtUp(client, larger);
         System.out.println(describeRole(client, number));
@@ -84,10 +84,10 @@ final class DevAddCommand implements Runnable {
         }
     }
 
-    /// Returns the nodes that answer for the folder's cluster. Another cluster may use the same ports,
+    /// Returns the nodes that answer for the directory's cluster. Another cluster may use the same ports,
     /// and would accept a new node, too.
     private List<Integer> runningNodes(DevLayout layout) {
-        var cluster = DevFolder.clusterId(dir);
+        var cluster = DevDirectory.clusterId(dir);
         var found = new ArrayList<Integer>();
         var reasons = new ArrayList<String>();
         for (int number : layout.numbers()) {
@@ -146,45 +146,45 @@ final class DevAddCommand implements Runnable {
         }
     }
 
-    private void awaitAnswer(int number, Path folder) {
+    private void awaitAnswer(int number, Path directory) {
         long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();
         while (Files.exists(dir.resolve(REQUEST))) {
-            if (!DevFolder.isHeld(dir)) {
+            if (!DevDirectory.isHeld(dir)) {
                 deleteRequest(dir);
                 throw new Failure(Exit.UNAVAILABLE, "the `bell dev` of " + dir + " has ended");
             }
             if (System.nanoTime() - deadline > 0) {
                 deleteRequest(dir);
-                throw notJoined(number, folder);
+                throw notJoined(number, directory);
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
-        var now = DevFolder.layout(dir);
-        if (now == null || now.nodes() < number) throw notJoined(number, folder);
+        var now = DevDirectory.layout(dir);
+        if (now == null || now.nodes() < number) throw notJoined(number, directory);
     }
 
-    private static Failure notJoined(int number, Path folder) {
+    private static Failure notJoined(int number, Path directory) {
         return new Failure(Exit.UNAVAILABLE, DevLayout.name(number) + " could not join: "
-                + NodeProcess.lastWords(folder));
+                + NodeProcess.lastWords(directory));
     }
 
     // If `bell dev` does not run.
 
-    private void startAlone(DevLayout larger, Path folder, List<Integer> contacts) {
+    private void startAlone(DevLayout larger, Path directory, List<Integer> contacts) {
         int number = larger.nodes();
-        try (var _ = DevFolder.claim(dir)) {
-            var process = NodeProcess.startFree(folder, larger.joining(contacts));
+        try (var _ = DevDirectory.claim(dir)) {
+            var process = NodeProcess.startFree(directory, larger.joining(contacts));
             var watch = new LeaderWatch();
             long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();
             while (!watch.answers(larger.http(number))) {
-                if (!process.isAlive()) throw notJoined(number, folder);
+                if (!process.isAlive()) throw notJoined(number, directory);
                 if (System.nanoTime() - deadline > 0) {
                     process.destroy();
-                    throw notJoined(number, folder);
+                    throw notJoined(number, directory);
                 }
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
-            DevFolder.saveLayout(dir, larger);
+            DevDirectory.saveLayout(dir, larger);
         }
     }
 

@@ -42,7 +42,7 @@ final class DevCluster {
     /// The layout with the node that is joining; null if none is.
     private @Nullable DevLayout growing;
 
-    /// @param foreign nodes in the folder that belong to another cluster, with its ID; they are not started
+    /// @param foreign nodes in the directory that belong to another cluster, with its ID; they are not started
     DevCluster(Path dir, DevLayout layout, Map<Integer, String> foreign) {
         this.dir = dir;
         this.layout = layout;
@@ -81,7 +81,7 @@ final class DevCluster {
     private synchronized void start(int number, List<String> options) {
         if (stopping.getCount() == 0) return;
         paused.remove(number);
-        running.put(number, NodeProcess.startTied(folder(number),
+        running.put(number, NodeProcess.startTied(directory(number),
                 Stream.concat(options.stream(), Stream.of(controls.option())).toList()));
     }
 
@@ -90,7 +90,7 @@ final class DevCluster {
         var process = running.get(number);
         if (process == null || !process.isAlive()) {
             if (action == DevControls.Action.START && number <= layout.nodes())
-                DevRestartCommand.ask(folder(number));
+                DevRestartCommand.ask(directory(number));
             return;
         }
         switch (action) {
@@ -129,8 +129,8 @@ final class DevCluster {
                 .map(layout::http).toList());
     }
 
-    private Path folder(int number) {
-        return DevLayout.folder(dir, number);
+    private Path directory(int number) {
+        return DevLayout.directory(dir, number);
     }
 
     /// Waits until every node answers and all agree on the leader. If some do not in time, a leader is
@@ -143,7 +143,7 @@ final class DevCluster {
             running.forEach((number, process) -> {
                 if (!process.isAlive())
                     throw new Failure(Exit.USAGE, DevLayout.name(number) + " did not start: "
-                            + NodeProcess.lastWords(folder(number)));
+                            + NodeProcess.lastWords(directory(number)));
             });
             sight = look();
             if (sight.agreed()) return sight;
@@ -167,7 +167,7 @@ final class DevCluster {
                     "http://" + layout.http(number), layout.resp(number).toString(),
                     layout.etcdText(number),
                     layout.peer(number).toString(),
-                    folder(number).toString(), Long.toString(process.pid()));
+                    directory(number).toString(), Long.toString(process.pid()));
         });
         return table.toString();
     }
@@ -187,10 +187,11 @@ final class DevCluster {
             var process = entry.getValue();
             if (process.isAlive() || process.exitValue() != Exit.REMOVED) return false;
             System.out.println(DevLayout.name(entry.getKey())
-                    + " was removed from the cluster; its data directory " + folder(entry.getKey())
+                    + " was removed from the cluster; its data directory "
+                    + directory(entry.getKey())
                     + " is not used again");
             removed.add(entry.getKey());
-            DevRestartCommand.storeExitCode(folder(entry.getKey()), Exit.REMOVED);
+            DevRestartCommand.storeExitCode(directory(entry.getKey()), Exit.REMOVED);
             return true;
         });
     }
@@ -205,14 +206,14 @@ final class DevCluster {
             String name = DevLayout.name(entry.getKey());
             System.out.println("%s exited with code %d; bell dev restart %s --dir %s starts it"
                     .formatted(name, process.exitValue(), name, dir));
-            DevRestartCommand.storeExitCode(folder(entry.getKey()), process.exitValue());
+            DevRestartCommand.storeExitCode(directory(entry.getKey()), process.exitValue());
             return true;
         });
     }
 
     private void restartRequested() {
         for (int i : layout.numbers()) {
-            if (!running.containsKey(i) && DevRestartCommand.takeRequest(folder(i))) {
+            if (!running.containsKey(i) && DevRestartCommand.takeRequest(directory(i))) {
                 removed.remove(i);
                 start(i, layout.serving(i));
                 System.out.println(DevLayout.name(i) + " is started again");
@@ -239,13 +240,13 @@ final class DevCluster {
         }
         int number = larger.nodes();
         if (watch.answers(larger.http(number))) {
-            DevFolder.saveLayout(dir, larger);
+            DevDirectory.saveLayout(dir, larger);
             layout = larger;
             System.out.println(DevLayout.name(number) + " has joined: http://"
                     + larger.http(number));
         } else if (hasFailedToJoin(number)) {
             System.out.println(DevLayout.name(number) + " could not join: "
-                    + NodeProcess.lastWords(folder(number)));
+                    + NodeProcess.lastWords(directory(number)));
         } else {
             return;
         }

@@ -82,16 +82,16 @@ public final class DevCommand implements Runnable {
     @Override
     public void run() {
         requireEnoughNodes();
-        try (var folder = DevFolder.claim(dir)) {
+        try (var directory = DevDirectory.claim(dir)) {
             DevLayout layout;
             try (var point = findMoment()) {
-                if (fresh) folder.requireDeletable();
-                layout = layout(folder, point);
+                if (fresh) directory.requireDeletable();
+                layout = layout(directory, point);
             }
             refuseIfRunning(layout);
-            DevFolder.saveLayout(dir, layout);
+            DevDirectory.saveLayout(dir, layout);
             DevAddCommand.deleteRequest(dir);
-            new DevCluster(dir, layout, DevFolder.foreignNodes(dir, layout)).run();
+            new DevCluster(dir, layout, DevDirectory.foreignNodes(dir, layout)).run();
         } catch (StartException refused) {
             throw new Failure(ArchiveOptions.exitCodeOf(refused.getCause()),
                     FailureReason.of(refused));
@@ -123,11 +123,11 @@ public final class DevCommand implements Runnable {
 
     /// Creates an open cluster of one node with the state of this moment. `--fresh` deletes the earlier
     /// cluster only when the restore is complete.
-    private void restore(DevFolder folder, DevLayout layout, RestorePoint point)
+    private void restore(DevDirectory directory, DevLayout layout, RestorePoint point)
             throws StartException {
         System.out.println("restoring " + point.description());
         var progress = new ProgressBar("restore", point.head().metadata().keys(), "rows");
-        var config = new ServerConfig(folder.prepareRestore(), layout.http(1), layout.peer(1),
+        var config = new ServerConfig(directory.prepareRestore(), layout.http(1), layout.peer(1),
                 false)
                 .withStorage(layout.storage());
         var restored = BackupRestore.restore(new RestoreSource.OfArchive(point), config,
@@ -136,13 +136,14 @@ public final class DevCommand implements Runnable {
         progress.done();
         System.out.println(restored.describeLastEntry());
         ArchiveOptions.warnAboutDefects(point);
-        folder.replaceWithRestored();
-        folder.createLayout(layout, restored.founding().cluster());
+        directory.replaceWithRestored();
+        directory.createLayout(layout, restored.founding().cluster());
         if (restored.isHeld()) System.out.println(restored.adviceOnHold());
     }
 
-    private DevLayout layout(DevFolder folder, @Nullable RestorePoint point) throws StartException {
-        var found = fresh ? null : DevFolder.currentLayout(dir);
+    private DevLayout layout(DevDirectory directory, @Nullable RestorePoint point)
+            throws StartException {
+        var found = fresh ? null : DevDirectory.currentLayout(dir);
         if (found != null && point != null) {
             throw new Failure(Exit.USAGE,
                     dir + " contains a cluster; for --from, choose another --dir,"
@@ -169,10 +170,10 @@ public final class DevCommand implements Runnable {
         if (found == null) {
             refuseTakenPorts(wanted);
             if (point == null) {
-                if (fresh) folder.empty();
-                folder.createCluster(wanted, voters, dropIn.settings());
+                if (fresh) directory.empty();
+                directory.createCluster(wanted, voters, dropIn.settings());
             } else {
-                restore(folder, wanted, point);
+                restore(directory, wanted, point);
             }
         } else if (voters != null) {
             throw new Failure(Exit.USAGE, "--voters is for a new cluster, but " + dir
@@ -189,7 +190,7 @@ public final class DevCommand implements Runnable {
     }
 
     private void refuseIfRunning(DevLayout layout) {
-        layout.numbers().forEach(number -> DevFolder.requireStopped(dir, number));
+        layout.numbers().forEach(number -> DevDirectory.requireStopped(dir, number));
         refuseTakenPorts(layout);
     }
 

@@ -38,11 +38,11 @@ final class DevFailoverCommand implements Runnable {
     public void run() {
         if (kills < 1 || kills > KILLS_MAX)
             throw new Failure(Exit.USAGE, "--kills must be from 1 to " + KILLS_MAX);
-        var layout = DevFolder.layout(dir);
-        if (layout == null || !DevFolder.isHeld(dir))
+        var layout = DevDirectory.layout(dir);
+        if (layout == null || !DevDirectory.isHeld(dir))
             throw new Failure(Exit.USAGE, "no cluster runs in " + dir + "; start `bell dev` first");
         var nodes = layout.numbers().stream()
-                .filter(node -> NodeProcess.running(DevLayout.folder(dir, node)).isPresent())
+                .filter(node -> NodeProcess.running(DevLayout.directory(dir, node)).isPresent())
                 .toList();
         requireSpareVoter(layout, nodes);
         var addresses = nodes.stream().map(layout::resp).toList();
@@ -85,10 +85,10 @@ final class DevFailoverCommand implements Runnable {
 
     private void killLeader(DevLayout layout, List<Integer> nodes) {
         int leader = awaitLeader(layout, nodes);
-        var folder = DevLayout.folder(dir, leader);
+        var directory = DevLayout.directory(dir, leader);
         // `bell dev` takes the request when the node has ended, so Ctrl-C leaves no node down.
-        DevRestartCommand.ask(folder);
-        NodeProcess.running(folder).ifPresent(ProcessHandle::destroyForcibly);
+        DevRestartCommand.ask(directory);
+        NodeProcess.running(directory).ifPresent(ProcessHandle::destroyForcibly);
         int next = awaitLeader(layout, nodes.stream().filter(node -> node != leader).toList());
         System.out.println("killed the leader " + DevLayout.name(leader) + "; "
                 + DevLayout.name(next) + " leads");

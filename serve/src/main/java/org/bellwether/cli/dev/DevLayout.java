@@ -17,7 +17,7 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.server.config.ListenCheck;
 import org.bellwether.server.config.StorageKind;
 
-/// The ports and folders of a development cluster. Node *i* uses port base + i − 1 of each kind. Its port for Redis
+/// The ports and directories of a development cluster. Node *i* uses port base + i − 1 of each kind. Its port for Redis
 /// Cluster clients is [#CLUSTER_PORT_OFFSET] above its port for other Redis clients.
 ///
 /// @param storage   of every node; it cannot change later
@@ -97,13 +97,13 @@ record DevLayout(int nodes, int httpPort, int respPort, int peerPort, StorageKin
         return "n" + number;
     }
 
-    /// Says why a node in the folder does not run with the others.
+    /// Says why a node in the directory does not run with the others.
     static String foreign(Path dir, int number, String cluster) {
         return "%s belongs to another cluster (%s), so it is not started; its data directory is %s"
-                .formatted(name(number), cluster, folder(dir, number));
+                .formatted(name(number), cluster, directory(dir, number));
     }
 
-    static Path folder(Path dir, int number) {
+    static Path directory(Path dir, int number) {
         return dir.resolve(name(number));
     }
 

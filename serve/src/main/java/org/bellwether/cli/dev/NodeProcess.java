@@ -42,18 +42,18 @@ final class NodeProcess {
     private NodeProcess() {}
 
     /// Starts a node that ends when this process ends.
-    static Process startTied(Path folder, List<String> options) {
+    static Process startTied(Path directory, List<String> options) {
         var more = new ArrayList<>(options);
         more.add("--until-eof");
-        return start(folder, Redirect.PIPE, more);
+        return start(directory, Redirect.PIPE, more);
     }
 
     /// Starts a node that outlives this process.
-    static Process startFree(Path folder, List<String> options) {
-        return start(folder, Redirect.from(new File("/dev/null")), options);
+    static Process startFree(Path directory, List<String> options) {
+        return start(directory, Redirect.from(new File("/dev/null")), options);
     }
 
-    private static Process start(Path folder, Redirect input, List<String> more) {
+    private static Process start(Path directory, Redirect input, List<String> more) {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         // The last flag wins: those of the user.
@@ -65,11 +65,11 @@ final class NodeProcess {
         String set = System.getenv(FLAGS);
         if (set != null && !set.isBlank()) command.addAll(List.of(set.strip().split("\\s+")));
         command.addAll(program());
-        command.addAll(List.of("serve", "--dir", folder.toString()));
+        command.addAll(List.of("serve", "--dir", directory.toString()));
         command.addAll(more);
-        var log = Redirect.appendTo(folder.resolve(LOG).toFile());
+        var log = Redirect.appendTo(directory.resolve(LOG).toFile());
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             var builder = new ProcessBuilder(command).redirectInput(input).redirectOutput(log)
                     .redirectError(log);
             builder.environment().keySet().removeIf(
@@ -101,10 +101,10 @@ final class NodeProcess {
                 : List.of("--enable-native-access=ALL-UNNAMED", "-cp", path, MAIN_CLASS);
     }
 
-    /// Returns the node that runs on this folder, found by its `node.pid`.
-    static Optional<ProcessHandle> running(Path folder) {
+    /// Returns the node that runs on this directory, found by its `node.pid`.
+    static Optional<ProcessHandle> running(Path directory) {
         try {
-            long pid = Long.parseLong(Files.readString(folder.resolve(PID)).strip());
+            long pid = Long.parseLong(Files.readString(directory.resolve(PID)).strip());
             // The system may have reused the ID for a process that is not a node.
             return ProcessHandle.of(pid).filter(ProcessHandle::isAlive)
                     .filter(handle -> handle.info().command().orElse("java").contains("java"));
@@ -127,9 +127,9 @@ final class NodeProcess {
     }
 
     /// Returns the last log line of a node, to explain why it ended.
-    static String lastWords(Path folder) {
+    static String lastWords(Path directory) {
         try {
-            var lines = Files.readAllLines(folder.resolve(LOG));
+            var lines = Files.readAllLines(directory.resolve(LOG));
             return lines.isEmpty() ? "(its log is empty)" : lines.getLast();
         } catch (IOException unreadable) {
             return "its log cannot be read: " + FailureReason.of(unreadable);

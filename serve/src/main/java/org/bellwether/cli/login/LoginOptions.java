@@ -20,7 +20,7 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.frontend.tls.Pem;
-import org.bellwether.server.folder.AccessFiles;
+import org.bellwether.server.directory.AccessFiles;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

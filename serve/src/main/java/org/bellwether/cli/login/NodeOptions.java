@@ -8,7 +8,7 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.PortState;
 import org.bellwether.cli.dev.DevCommand;
-import org.bellwether.cli.dev.DevFolder;
+import org.bellwether.cli.dev.DevDirectory;
 import org.bellwether.cli.login.LoginOptions.ClientLogin;
 import org.bellwether.cli.options.Addresses;
 import org.bellwether.cli.options.NodeUrl;
@@ -110,7 +110,7 @@ public final class NodeOptions {
     /// Printed if the default node does not answer. Other nodes are not asked without an option, because
     /// they may belong to another cluster.
     private static String hint() {
-        var running = DevFolder.runningNodes(Path.of(DevCommand.DIR));
+        var running = DevDirectory.runningNodes(Path.of(DevCommand.DIR));
         return running.isEmpty()
                 ? "; --node HOST:PORT asks another node"
                 : "; try --node " + running.getFirst();

@@ -85,7 +85,7 @@ public final class ImageVolumes {
         }
         if (found.size() <= 1) return found.isEmpty() ? named : found.getFirst();
         throw new Failure(Exit.USAGE,
-                "there are several nodes; set " + DataFolders.VARIABLE + " to one of " + found);
+                "there are several nodes; set " + DataDirectories.VARIABLE + " to one of " + found);
     }
 
     private static List<Path> nodesIn(Path dir, int depth) {

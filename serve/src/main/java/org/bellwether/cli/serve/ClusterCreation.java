@@ -32,9 +32,9 @@ import org.bellwether.server.config.StartException;
 import org.bellwether.server.declared.Declaration;
 import org.bellwether.server.declared.DeclaredPasswords;
 import org.bellwether.server.declared.DeclaredUser;
-import org.bellwether.server.folder.AtomicFile;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.server.directory.AtomicFile;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.Bootstrap.Founder;
 import org.bellwether.server.offline.BackupRestore;
 import org.bellwether.server.offline.RestoreSource;
 import org.jspecify.annotations.Nullable;
@@ -123,9 +123,10 @@ final class ClusterCreation {
     }
 
     private static @Nullable Path fileOf(RestorePoint.Wish wish) {
-        return wish.from() instanceof ArchiveLocation.Folder(var path) && Files.isRegularFile(path)
-                ? path
-                : null;
+        return wish.from() instanceof ArchiveLocation.Directory(var path)
+                && Files.isRegularFile(path)
+                        ? path
+                        : null;
     }
 
     private void restore(RestorePoint.Wish wish) throws StartException {

@@ -12,7 +12,7 @@ import org.bellwether.cli.login.LoginOptions;
 import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.Bootstrap;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// The part of [RehearseCommand] that creates a secure node, and asks for its status over TLS. A

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bellwether.api.Address;
-import org.bellwether.server.folder.AtomicFile;
+import org.bellwether.server.directory.AtomicFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.ITypeConverter;
@@ -16,7 +16,7 @@ import picocli.CommandLine.TypeConversionException;
 final class ListenHost implements ITypeConverter<String> {
     private static final String FILE = "listen";
 
-    /// Notes the host in the data folder, so that Redis clients find the node there after a start without `--listen`. The
+    /// Notes the host in the data directory, so that Redis clients find the node there after a start without `--listen`. The
     /// other addresses are in the membership.
     static void remember(Path dir, String host) {
         try {

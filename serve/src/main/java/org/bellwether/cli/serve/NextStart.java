@@ -83,7 +83,7 @@ final class NextStart {
     /// A client has threads, so it is kept until the CA changes.
     private synchronized NodeCalls callsAsMember(List<Authority> authorities) {
         if (asMember == null || !authorities.equals(authoritiesOfCalls))
-            asMember = NodeCallers.ofMember(running.folder());
+            asMember = NodeCallers.ofMember(running.directory());
         authoritiesOfCalls = authorities;
         return asMember;
     }

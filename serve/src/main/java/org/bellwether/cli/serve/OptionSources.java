@@ -34,7 +34,7 @@ import picocli.CommandLine.TypeConversionException;
 /// [ConfigFile] is `advertise-http = HOST:PORT`. Both are read by the rule of [SavedText].
 public final class OptionSources {
     private static final String FILE = "config";
-    private static final String FOLDER = "dir";
+    private static final String DIRECTORY = "dir";
     private static final String PREFIX = "BELLWETHER_";
     /// These name the file, JVM flags for the scripts that start nodes, a token, and the login of other commands.
     private static final Set<String> NO_OPTIONS = Set.of("BELLWETHER_CONFIG",
@@ -178,7 +178,7 @@ public final class OptionSources {
                 for (var part : parts)
                     converter.convert(part);
             }
-            if (name.equals(FOLDER)) requireSameFolder(written.strip(), parts.getFirst());
+            if (name.equals(DIRECTORY)) requireSameDirectory(written.strip(), parts.getFirst());
             arguments.add("--" + name + "=" + String.join(option.splitRegex(), parts));
         } catch (Exception refused) {
             throw new Failure(Exit.USAGE,
@@ -188,7 +188,7 @@ public final class OptionSources {
 
     /// Earlier releases took quotes for a part of the name. A node that has its data there must not
     /// start as a new, empty one.
-    private static void requireSameFolder(String written, String value) {
+    private static void requireSameDirectory(String written, String value) {
         if (!written.equals(value) && Files.isDirectory(Path.of(written, "log"))
                 && !Files.isDirectory(Path.of(value, "log"))) {
             throw new TypeConversionException("the node's data is in "

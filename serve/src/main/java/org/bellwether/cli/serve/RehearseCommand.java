@@ -26,7 +26,7 @@ import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.Bootstrap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

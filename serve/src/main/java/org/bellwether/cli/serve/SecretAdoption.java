@@ -20,7 +20,7 @@ import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.tls.Certificates;
 import org.bellwether.server.Server;
-import org.bellwether.server.folder.AdoptedSecrets;
+import org.bellwether.server.directory.AdoptedSecrets;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

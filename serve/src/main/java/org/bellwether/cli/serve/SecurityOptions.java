@@ -2,7 +2,7 @@ package org.bellwether.cli.serve;
 
 import org.bellwether.cli.options.EnvironmentVariables;
 import org.bellwether.server.start.Proof;
-import org.bellwether.server.folder.AtomicFile;
+import org.bellwether.server.directory.AtomicFile;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.ProgressLine;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -30,7 +30,7 @@ import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.config.SecurityConfig;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.Bootstrap;
 import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

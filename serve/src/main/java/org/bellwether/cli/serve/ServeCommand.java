@@ -2,8 +2,8 @@ package org.bellwether.cli.serve;
 
 import org.bellwether.node.time.OlderReleaseException;
 import java.nio.file.Files;
-import org.bellwether.server.folder.DataFolder;
-import org.bellwether.server.folder.SecondClusterException;
+import org.bellwether.server.directory.DataDirectory;
+import org.bellwether.server.directory.SecondClusterException;
 import org.bellwether.server.start.NodeStart;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,7 +28,7 @@ import org.bellwether.memory.MemoryBudget;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.HeapSizer;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.FolderOwner;
+import org.bellwether.server.directory.DirectoryOwner;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +90,7 @@ public final class ServeCommand implements Runnable {
             serve(log, output);
         } catch (StartException refused) {
             if (refused.exposed() != null && !options.join.isEmpty()
-                    && !Files.exists(options.folder().resolve(DataFolder.LOG))) {
+                    && !Files.exists(options.directory().resolve(DataDirectory.LOG))) {
                 throw inLogFormat(log, new Failure(Exit.USAGE, refused.exposed() + " can be reached"
                         + " by other machines, and this node has no token. For a secure cluster,"
                         + " `bell invite` prints the command with which a node joins; for an open"
@@ -135,7 +135,7 @@ public final class ServeCommand implements Runnable {
         mayReturn = wanted.mayReturn();
         var warning = heapWarning(MemoryBudget.ofProcess().heapBytes());
         if (warning != null) log.warn("{}", warning);
-        try (var owner = FolderOwner.keep(wanted.dir());
+        try (var owner = DirectoryOwner.keep(wanted.dir());
                 var start = new ServeStart(options, wanted, steps, manager, why -> {
                     if (idleAfter(why, log)) return;
                     owner.close();
@@ -152,12 +152,12 @@ public final class ServeCommand implements Runnable {
         }
     }
 
-    private void takeOverProcess(Server server, ServeStart start, FolderOwner owner, Logger log,
+    private void takeOverProcess(Server server, ServeStart start, DirectoryOwner owner, Logger log,
             NodeLog output) {
         owner.ignoreSignals();
         server.adoptAllThreads();
         var addresses = start.addresses();
-        if (addresses.host() != null) ListenHost.remember(options.folder(), addresses.host());
+        if (addresses.host() != null) ListenHost.remember(options.directory(), addresses.host());
         options.bootstrap.watchClusterFile(server);
         HeapSizer.start();
         if (nextStart != null) nextStart.addChecksTo(server);
@@ -176,7 +176,7 @@ public final class ServeCommand implements Runnable {
     }
 
     private void announce(Server server, ListenAddresses addresses, boolean isNew) {
-        var dir = options.folder();
+        var dir = options.directory();
         var self = server.self();
         var login = LoginOptions.ofNode(LocalNodes.in(dir));
         System.out.println("serving %s on %s://%s%s, peers on %s, data in %s, process %d"

@@ -16,7 +16,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.cli.logging.LogOptions;
 import org.bellwether.cli.options.Addresses;
 import org.bellwether.cli.options.AdvertiseOptions;
-import org.bellwether.cli.options.DataFolders;
+import org.bellwether.cli.options.DataDirectories;
 import org.bellwether.cli.options.DeadAfter;
 import org.bellwether.cli.options.DropInOption;
 import org.bellwether.cli.options.Durations;
@@ -33,7 +33,7 @@ import org.bellwether.frontend.security.Authority;
 import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.Bootstrap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import picocli.CommandLine.Mixin;
@@ -48,7 +48,7 @@ final class ServeOptions {
 
     @Option(names = "--dir", paramLabel = "DIR",
             description = "Data directory (default: /var/lib/bellwether for root, otherwise ~/.local/share/bellwether).")
-    private @Nullable Path folder;
+    private @Nullable Path directory;
 
     @Option(names = "--new",
             description = "Create a new one-node cluster. Ignored if the data directory already contains a node.")
@@ -251,13 +251,13 @@ final class ServeOptions {
         checkCombination();
         if (!nodes.isEmpty()) {
             security.requireSecret();
-            list = NodeList.find(nodes, security.listen(), ListenHost.remembered(folder()), log);
+            list = NodeList.find(nodes, security.listen(), ListenHost.remembered(directory()), log);
         }
         var contacts = NodeUrl.addresses(join);
         var proof = security.proof();
         if (fresh && proof == Proof.NONE && (isAlwaysSecure || security.createsSecureCluster()))
             proof = Proof.MISSING;
-        return new StartOptions(folder(), mode(), name, contacts, placeAmong(contacts), proof,
+        return new StartOptions(directory(), mode(), name, contacts, placeAmong(contacts), proof,
                 rejoining.isEnabled, bootstrap.restores());
     }
 
@@ -298,8 +298,8 @@ final class ServeOptions {
         return list != null;
     }
 
-    Path folder() {
-        var found = folder == null ? DataFolders.ofNode(System.getenv()) : folder;
+    Path directory() {
+        var found = directory == null ? DataDirectories.ofNode(System.getenv()) : directory;
         if (found != null) return found;
         throw new Failure(Exit.USAGE,
                 "there is no home directory for the node's data: add --dir DIR");
@@ -319,7 +319,7 @@ final class ServeOptions {
     ListenAddresses addressesOfMember() {
         var host = listenHost();
         return host == null
-                ? addressesOn(ListenHost.remembered(folder()), http, peer)
+                ? addressesOn(ListenHost.remembered(directory()), http, peer)
                 : addressesOn(host);
     }
 
@@ -327,7 +327,7 @@ final class ServeOptions {
     /// @param hasToken whether the node joins a secure cluster
     ListenAddresses addressesOfNewNode(boolean hadNode, boolean hasToken) {
         var host = listenHost();
-        if (host == null && hadNode) host = ListenHost.remembered(folder());
+        if (host == null && hadNode) host = ListenHost.remembered(directory());
         if (host == null && hasToken && !join.isEmpty() && http == null && peer == null)
             host = SecurityOptions.addressTowards(join);
         return host == null ? addressesOn(null, http, peer) : addressesOn(host);
@@ -355,7 +355,7 @@ final class ServeOptions {
 
     ServerConfig config(ListenAddresses addresses) {
         try {
-            var config = new ServerConfig(folder(), addresses.http(), addresses.peer(), false)
+            var config = new ServerConfig(directory(), addresses.http(), addresses.peer(), false)
                     .withSecurity(security.config())
                     .withDeadAfter(deadAfter)
                     .withPlacement(placement.placement())

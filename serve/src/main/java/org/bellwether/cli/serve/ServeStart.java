@@ -20,10 +20,10 @@ import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.AddressChange;
-import org.bellwether.server.folder.AtomicFile;
-import org.bellwether.server.folder.FolderCluster;
-import org.bellwether.server.folder.NodeFolder;
+import org.bellwether.server.directory.AddressChange;
+import org.bellwether.server.directory.AtomicFile;
+import org.bellwether.server.directory.DirectoryCluster;
+import org.bellwether.server.directory.NodeDirectory;
 import org.bellwether.server.offline.BackupRestore;
 import org.bellwether.server.start.Directory;
 import org.bellwether.server.start.NodeCalls;
@@ -36,7 +36,7 @@ import org.bellwether.server.start.StartStep;
 import org.bellwether.server.transport.Claim;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.Bootstrap;
 import org.bellwether.server.start.Answer;
 import org.bellwether.api.Command;
 import org.bellwether.server.start.StartOptions.Mode;
@@ -127,7 +127,7 @@ final class ServeStart implements Performer<Server>, AutoCloseable {
         var contacts = claim != null && start.mode() == Mode.NEW
                 ? List.of(claim.http())
                 : start.contacts();
-        steps.prepareFolder(!mayImport || start.mode() == Mode.LIST && wasListed(),
+        steps.prepareDirectory(!mayImport || start.mode() == Mode.LIST && wasListed(),
                 cluster -> PeerRequests.ask(calls(start.proof()), contacts, start.proof()).stream()
                         .anyMatch(peer -> peer.servesDataOf(cluster)),
                 other -> {
@@ -212,14 +212,14 @@ final class ServeStart implements Performer<Server>, AutoCloseable {
     }
 
     @Override
-    public Server resume(NodeFolder folder, ServerConfig plain) throws StartException {
+    public Server resume(NodeDirectory opened, ServerConfig plain) throws StartException {
         close();
         if (start.mode() != Mode.LIST)
-            return Server.start(folder, plain, onHalt, steps::beforeClients);
-        var cluster = folder.cluster();
+            return Server.start(opened, plain, onHalt, steps::beforeClients);
+        var cluster = opened.cluster();
         var adoption = new SecretAdoption(start.dir(), options.security.requireSecret());
         noteListing(cluster);
-        var server = Server.start(folder,
+        var server = Server.start(opened,
                 plain.withSecurity(plain.security().wanting(adoption.wantedFingerprint())), onHalt,
                 steps::beforeClients);
         adoption.start(server);
@@ -231,7 +231,7 @@ final class ServeStart implements Performer<Server>, AutoCloseable {
     }
 
     /// A shorter list removes no node, because it may be a mistake.
-    private void noteListing(FolderCluster cluster) throws StartException {
+    private void noteListing(DirectoryCluster cluster) throws StartException {
         try {
             if (!wasListed()) AtomicFile.replace(start.dir().resolve(LISTED), new byte[0]);
         } catch (IOException broken) {

@@ -42,7 +42,7 @@ public interface StartSteps {
     ///
     /// @param mustJoin whether a new node cannot bring data into its cluster
     /// @param isServed asks whether the nodes to join serve a cluster, or its successor
-    default void prepareFolder(boolean mustJoin, Predicate<ClusterId> isServed, FirstNode first)
+    default void prepareDirectory(boolean mustJoin, Predicate<ClusterId> isServed, FirstNode first)
             throws StartException {}
 
     /// Returns why the node must not start; null if it may.

@@ -18,8 +18,8 @@ import org.bellwether.node.bootstrap.BootstrapAttempt;
 import org.bellwether.node.bootstrap.BootstrapParticipant;
 import org.bellwether.server.WaitingNode;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.FolderCluster;
-import org.bellwether.server.folder.JoinFiles;
+import org.bellwether.server.directory.DirectoryCluster;
+import org.bellwether.server.directory.JoinFiles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +28,7 @@ import org.bellwether.node.bootstrap.BootstrapAttempt.CreateCluster;
 import org.bellwether.node.bootstrap.BootstrapAttempt.ReserveNode;
 import org.bellwether.node.bootstrap.BootstrapAttempt.CheckBackups;
 import org.bellwether.node.bootstrap.BootstrapAttempt.AskNode;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.Bootstrap;
 import org.bellwether.server.start.Answer;
 /// A node that waits for the other listed nodes. It answers their questions and `bell init`, and makes
 /// the attempts of `--bootstrap` if it is the first listed node, or the one with data.
@@ -66,7 +66,7 @@ final class WaitingRoom implements AutoCloseable {
         return room;
     }
 
-    static WaitingRoom withData(NewNode node, FolderCluster cluster) {
+    static WaitingRoom withData(NewNode node, DirectoryCluster cluster) {
         return new WaitingRoom(node,
                 BootstrapParticipant.withData(UUID.randomUUID(), node.contacts().names(),
                         cluster.removed()));

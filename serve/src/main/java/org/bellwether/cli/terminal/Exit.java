@@ -4,7 +4,7 @@ package org.bellwether.cli.terminal;
 public final class Exit {
     public static final int OK = 0;
     /// The key is absent, a condition failed, or the state of the cluster does not allow the change. Or a check found
-    /// something: damage, nodes that differ, a failing seed.
+    /// something: corruption, nodes that differ, a failing seed.
     public static final int NO = 1;
     /// Wrong usage, or the node cannot start.
     public static final int USAGE = 2;

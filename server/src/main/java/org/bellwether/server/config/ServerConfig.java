@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The configuration of one node.
 ///
-/// @param dir its data folder
+/// @param dir its data directory
 public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig security,
         StorageKind storage,
         MemoryBudget memory, ClusterConfig cluster, MaintenanceConfig maintenance,

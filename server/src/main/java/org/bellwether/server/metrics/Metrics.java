@@ -97,11 +97,11 @@ public final class Metrics implements AutoCloseable {
         }
     }
 
-    /// The folders of a node, and what its tables report about themselves.
+    /// The directories of a node, and what its tables report about themselves.
     ///
     /// @param rocksDb called on any thread; returns null if the tables are in memory, or closed
     /// @param memory  the limits of the node's memory in bytes, by name
-    public record Storage(Path logFolder, Path tablesFolder,
+    public record Storage(Path logDirectory, Path tablesDirectory,
             Supplier<@Nullable RocksStatistics> rocksDb, Map<String, Long> memory) {}
 
     /// @param loop  the node's event loop

@@ -16,21 +16,21 @@ import org.slf4j.LoggerFactory;
 final class StorageSampler {
     private static final Logger log = LoggerFactory.getLogger(StorageSampler.class);
 
-    private final Path logFolder;
-    private final Path tablesFolder;
+    private final Path logDirectory;
+    private final Path tablesDirectory;
     private final Supplier<@Nullable RocksStatistics> rocksDb;
     private final Map<String, Long> memory;
 
     StorageSampler(Metrics.Storage storage) {
-        this.logFolder = storage.logFolder();
-        this.tablesFolder = storage.tablesFolder();
+        this.logDirectory = storage.logDirectory();
+        this.tablesDirectory = storage.tablesDirectory();
         this.rocksDb = storage.rocksDb();
         this.memory = storage.memory();
     }
 
     void sample(Samples samples) {
-        sampleDisk(samples, "log", logFolder);
-        sampleDisk(samples, "tables", tablesFolder);
+        sampleDisk(samples, "log", logDirectory);
+        sampleDisk(samples, "tables", tablesDirectory);
         var process = ProcessUsage.read();
         if (process != null) {
             samples.gauge("process_resident_memory_bytes", "Physical memory of the process.",
@@ -61,34 +61,34 @@ final class StorageSampler {
         if (before != null)
             return new LoadHistory.Sizes(resident, before.disk(), before.diskFree());
         try {
-            return new LoadHistory.Sizes(resident, size(logFolder) + size(tablesFolder),
-                    Files.getFileStore(logFolder).getUsableSpace());
+            return new LoadHistory.Sizes(resident, size(logDirectory) + size(tablesDirectory),
+                    Files.getFileStore(logDirectory).getUsableSpace());
         } catch (IOException unreadable) {
             return new LoadHistory.Sizes(resident, 0, 0);
         }
     }
 
-    private void sampleDisk(Samples samples, String folder, Path path) {
+    private void sampleDisk(Samples samples, String directory, Path path) {
         try {
             var disk = Files.getFileStore(path);
             samples.gauge("bellwether_disk_free_bytes",
                     "Free space on the disk of this directory.", disk.getUsableSpace(), "folder",
-                    folder);
+                    directory);
             samples.gauge("bellwether_disk_size_bytes", "Size of the disk of this directory.",
-                    disk.getTotalSpace(), "folder", folder);
+                    disk.getTotalSpace(), "folder", directory);
             samples.gauge("bellwether_disk_used_bytes", "Size of the files in this directory.",
-                    size(path), "folder", folder);
+                    size(path), "folder", directory);
         } catch (IOException unreadable) {
             log.debug("cannot measure the disk usage of {}: {}", path, unreadable.toString());
         }
     }
 
-    /// Adds up the files in a folder and its subfolders. The tables are not part of the log.
-    private long size(Path folder) throws IOException {
+    /// Adds up the files in a directory and its subdirectories. The tables are not part of the log.
+    private long size(Path directory) throws IOException {
         long bytes = 0;
-        try (var files = Files.newDirectoryStream(folder)) {
+        try (var files = Files.newDirectoryStream(directory)) {
             for (var file : files) {
-                if (file.equals(tablesFolder)) continue;
+                if (file.equals(tablesDirectory)) continue;
                 bytes += Files.isDirectory(file) ? size(file) : Files.size(file);
             }
         } catch (NoSuchFileException deleted) {

@@ -14,7 +14,7 @@ import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.backups.RestorePoint;
 import org.bellwether.archive.backups.format.ArchiveEnd;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.log.Identity;
 import org.bellwether.machine.Machine;
@@ -26,19 +26,19 @@ import org.bellwether.raft.Position;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.Bootstrap.Founder;
-import org.bellwether.server.folder.DataFolder;
-import org.bellwether.server.folder.NewLogFolder;
-import org.bellwether.server.folder.Renames;
-import org.bellwether.server.folder.Tables;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.Bootstrap.Founder;
+import org.bellwether.server.directory.DataDirectory;
+import org.bellwether.server.directory.NewLogDirectory;
+import org.bellwether.server.directory.Renames;
+import org.bellwether.server.directory.Tables;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageException;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
 
-/// Creates the data folder of a new cluster from a backup.
+/// Creates the data directory of a new cluster from a backup.
 public final class BackupRestore {
     private static final int PROGRESS_ROWS = 10_000;
     /// The text of the note that holds expiry.
@@ -104,12 +104,12 @@ public final class BackupRestore {
         return new EntryReplay(storage, new Machine(storage, RedisCommands.ALL));
     }
 
-    /// Creates a new one-node cluster, with a new cluster ID, from a backup. A marker in the folder
+    /// Creates a new one-node cluster, with a new cluster ID, from a backup. A marker in the directory
     /// shows that an earlier restore was interrupted; this one replaces it.
     ///
     /// @param progress receives the number of rows so far, now and then
-    /// @throws StartException if the folder contains anything else, or the backup is damaged; a
-    ///                        failed restore leaves nothing in the folder
+    /// @throws StartException if the directory contains anything else, or the backup is corrupt; a
+    ///                        failed restore leaves nothing in the directory
     public static Restored restore(RestoreSource source, ServerConfig config, NewCluster as,
             LongConsumer progress) throws StartException {
         while (true) {
@@ -140,8 +140,8 @@ public final class BackupRestore {
         refuseNode(dir);
         boolean isNew = !Files.exists(dir);
         try {
-            DataFolder.markRestore(dir);
-            Folders.delete(dir.resolve(Tables.FOLDER));
+            DataDirectory.markRestore(dir);
+            Directories.delete(dir.resolve(Tables.DIRECTORY));
             Restored restored;
             Position base;
             try (var tables = Tables.open(dir, config.storage())) {
@@ -153,8 +153,8 @@ public final class BackupRestore {
                 base = FoundedTables.logBase(tables.storage());
             }
             var founding = restored.founding();
-            // The log comes last, because a folder with a log counts as a node.
-            try (var log = NewLogFolder.afterTables(dir,
+            // The log comes last, because a directory with a log counts as a node.
+            try (var log = NewLogDirectory.afterTables(dir,
                     new Identity(founding.members().getFirst().id(),
                             founding.cluster()),
                     founding.bootstrapEntry(), base)) {
@@ -196,12 +196,12 @@ public final class BackupRestore {
                 .withSecurity(security).withScripts(old.scripts());
     }
 
-    /// The markers mean nothing in a folder with a log. If they cannot be deleted, the next restore
+    /// The markers mean nothing in a directory with a log. If they cannot be deleted, the next restore
     /// does it.
     private static void deleteMarkers(Path dir) {
-        DataFolder.deleteRemovalNote(dir);
+        DataDirectory.deleteRemovalNote(dir);
         try {
-            DataFolder.unmarkRestore(dir);
+            DataDirectory.unmarkRestore(dir);
         } catch (IOException ignored) {
             // See above.
         }
@@ -210,12 +210,13 @@ public final class BackupRestore {
     private static void refuseNode(Path dir) throws StartException {
         try {
             if (Bootstrap.isNode(dir)) {
-                boolean done = DataFolder.isRestoreUnfinished(dir);
-                if (done) DataFolder.unmarkRestore(dir);
+                boolean done = DataDirectory.isRestoreUnfinished(dir);
+                if (done) DataDirectory.unmarkRestore(dir);
                 throw new StartException(dir + " holds a node already; "
                         + (done ? "an earlier restore created it" : "nothing was changed"));
             }
-            if (Files.exists(dir.resolve(Tables.FOLDER)) && !DataFolder.isRestoreUnfinished(dir)) {
+            if (Files.exists(dir.resolve(Tables.DIRECTORY))
+                    && !DataDirectory.isRestoreUnfinished(dir)) {
                 throw new StartException(dir + " holds the data of a node, and no log;"
                         + " nothing was changed");
             }
@@ -226,15 +227,15 @@ public final class BackupRestore {
 
     /// Deletes what an interrupted restore has left, so that the node is empty again.
     public static void discardUnfinished(Path dir) {
-        if (DataFolder.isRestoreUnfinished(dir)) removeFailedRestore(dir, false);
+        if (DataDirectory.isRestoreUnfinished(dir)) removeFailedRestore(dir, false);
     }
 
-    /// @param isNew whether the restore created the folder
+    /// @param isNew whether the restore created the directory
     private static void removeFailedRestore(Path dir, boolean isNew) {
         try {
-            if (Files.exists(dir.resolve(DataFolder.LOG)) && Bootstrap.isNode(dir)) return;
-            Folders.delete(dir.resolve(Tables.FOLDER));
-            DataFolder.unmarkRestore(dir);
+            if (Files.exists(dir.resolve(DataDirectory.LOG)) && Bootstrap.isNode(dir)) return;
+            Directories.delete(dir.resolve(Tables.DIRECTORY));
+            DataDirectory.unmarkRestore(dir);
             if (isNew) Files.delete(dir);
         } catch (IOException | StartException left) {
             // The marker stays, and the next restore begins with this cleanup.

@@ -9,8 +9,8 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.SecurityRecord;
-import org.bellwether.disk.FolderDisk;
-import org.bellwether.log.DamagedLogException;
+import org.bellwether.disk.DirectoryDisk;
+import org.bellwether.log.CorruptLogException;
 import org.bellwether.log.Identity;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.keyspace.Catalog;
@@ -19,27 +19,27 @@ import org.bellwether.raft.Membership;
 import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.Bootstrap.Founder;
-import org.bellwether.server.folder.DataFolder;
-import org.bellwether.server.folder.JoinFiles;
-import org.bellwether.server.folder.NewLogFolder;
-import org.bellwether.server.folder.Renames;
-import org.bellwether.server.folder.Tables;
-import org.bellwether.server.folder.TablesCopy;
-import org.bellwether.server.folder.TablesOwner;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.Bootstrap.Founder;
+import org.bellwether.server.directory.DataDirectory;
+import org.bellwether.server.directory.JoinFiles;
+import org.bellwether.server.directory.NewLogDirectory;
+import org.bellwether.server.directory.Renames;
+import org.bellwether.server.directory.Tables;
+import org.bellwether.server.directory.TablesCopy;
+import org.bellwether.server.directory.TablesOwner;
 import org.bellwether.raft.Lineage;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
-/// Creates a new one-node cluster from the folder of a stopped node, after a majority was lost for
+/// Creates a new one-node cluster from the directory of a stopped node, after a majority was lost for
 /// good.
 ///
 /// Everything is prepared beside the existing files: a copy of the tables, to which the rest of the
 /// log is applied, and a new log. The old node stays unchanged until the last step. That step is a
 /// few [Renames]: the old log is moved aside, the new tables replace the old ones, and the new log
-/// gets its name. A crash between them leaves a folder without a log, but with one that was moved
+/// gets its name. A crash between them leaves a directory without a log, but with one that was moved
 /// aside. The same command then continues from that log.
 public final class ClusterRecovery {
     private ClusterRecovery() {}
@@ -55,8 +55,8 @@ public final class ClusterRecovery {
 
     /// @param defaultKind storage for a node that has saved no tables yet; null for the kind that
     ///                    it probably had
-    /// @throws StartException if the folder has no node, is in use or damaged, or the disk has too
-    ///                        little space; the folder is unchanged then
+    /// @throws StartException if the directory has no node, is in use or corrupt, or the disk has too
+    ///                        little space; the directory is unchanged then
     public static Summary recover(Path dir, @Nullable StorageKind defaultKind)
             throws StartException {
         return recover(dir, defaultKind, null);
@@ -66,15 +66,16 @@ public final class ClusterRecovery {
     ///               copy is no successor, so it stops no node of the original, even at its address
     public static Summary recover(Path dir, @Nullable StorageKind defaultKind,
             @Nullable PublicAddresses copyAt) throws StartException {
-        var old = dir.resolve(DataFolder.OLD_LOG);
+        var old = dir.resolve(DataDirectory.OLD_LOG);
         boolean hasLog = Bootstrap.isNode(dir);
         if (!hasLog && !Files.exists(old)) throw new StartException("there is no node in " + dir);
-        var log = hasLog ? dir.resolve(DataFolder.LOG) : old;
+        var log = hasLog ? dir.resolve(DataDirectory.LOG) : old;
         requireIntactTables(dir);
         try (var copy = new TablesCopy(dir);
                 var node = StoppedNode.open(dir, log, identity -> {
                     if (hasLog)
-                        TablesOwner.requireCluster(dir.resolve(Tables.FOLDER), identity.cluster());
+                        TablesOwner.requireCluster(dir.resolve(Tables.DIRECTORY),
+                                identity.cluster());
                     return copy.open(defaultKind);
                 })) {
             var planned = copyAt == null
@@ -86,9 +87,9 @@ public final class ClusterRecovery {
             TablesOwner.write(copy.path(), founding.cluster());
             var summary = summary(node, founding);
             var base = FoundedTables.logBase(node.storage());
-            // The folder stays locked after this.
+            // The directory stays locked after this.
             node.closeFiles();
-            try (var fresh = NewLogFolder.afterTables(dir, identity(founding),
+            try (var fresh = NewLogDirectory.afterTables(dir, identity(founding),
                     founding.bootstrapEntry(), base)) {
                 Renames.run(renames -> {
                     if (hasLog && Files.exists(old)) renames.rename(old, freeName(old));
@@ -97,7 +98,7 @@ public final class ClusterRecovery {
                     fresh.putInPlace(renames);
                 });
             }
-            DataFolder.deleteRemovalNote(dir);
+            DataDirectory.deleteRemovalNote(dir);
             OfflineSecurity.record(dir, founding.security(), "recover",
                     "revision " + summary.revision() + " of cluster " + summary.lost());
             return summary;
@@ -105,7 +106,7 @@ public final class ClusterRecovery {
             throw new StartException("cannot recover " + dir + ": " + broken.getMessage()
                     + (hasLog && Files.exists(log) ? "; nothing was changed" : ""), broken);
         } catch (StartException refused) {
-            if (!(refused.getCause() instanceof DamagedLogException corrupt)) throw refused;
+            if (!(refused.getCause() instanceof CorruptLogException corrupt)) throw refused;
             throw new StartException("cannot recover " + dir + ", because its log is corrupt: "
                     + corrupt.getMessage() + adviceOnCorruption(dir), corrupt);
         }
@@ -113,7 +114,7 @@ public final class ClusterRecovery {
 
     /// Opening the log checks that, before it changes anything.
     private static void requireIntactTables(Path dir) throws StartException {
-        var findings = FolderCheck.corruptionOfTables(dir);
+        var findings = DirectoryCheck.corruptionOfTables(dir);
         if (findings.isEmpty()) return;
         throw new StartException("cannot recover " + dir + ", because its data is corrupt: "
                 + findings.getFirst()
@@ -129,7 +130,7 @@ public final class ClusterRecovery {
     public static @Nullable ClusterId clusterOf(Path dir) throws StartException {
         var log = logOf(dir);
         if (!Files.exists(log)) return null;
-        try (var disk = new FolderDisk(log)) {
+        try (var disk = new DirectoryDisk(log)) {
             return SegmentedLog.identify(disk).cluster();
         } catch (IOException broken) {
             throw new StartException("cannot read the node in " + dir + ": " + broken.getMessage(),
@@ -178,7 +179,7 @@ public final class ClusterRecovery {
     }
 
     private static Path logOf(Path dir) throws StartException {
-        return dir.resolve(Bootstrap.isNode(dir) ? DataFolder.LOG : DataFolder.OLD_LOG);
+        return dir.resolve(Bootstrap.isNode(dir) ? DataDirectory.LOG : DataDirectory.OLD_LOG);
     }
 
     private static Identity identity(Membership founding) {
@@ -188,7 +189,7 @@ public final class ClusterRecovery {
     /// Returns a name for the log that an earlier recovery has put aside.
     private static Path freeName(Path old) {
         for (int number = 1;; number++) {
-            var name = old.resolveSibling(DataFolder.OLD_LOG + "-" + number);
+            var name = old.resolveSibling(DataDirectory.OLD_LOG + "-" + number);
             if (!Files.exists(name)) return name;
         }
     }
@@ -206,7 +207,7 @@ public final class ClusterRecovery {
             return founding;
         throw new IOException("the stored data belongs to cluster " + founding.cluster()
                 + ", which was not made from this node. Put the correct data into "
-                + dir.resolve(Tables.FOLDER));
+                + dir.resolve(Tables.DIRECTORY));
     }
 
     private static Membership convertTables(Path dir, TablesCopy copy, StoppedNode node,
@@ -228,7 +229,7 @@ public final class ClusterRecovery {
     private static Membership successorOf(Path dir, StoppedNode node) throws IOException {
         var old = node.identity;
         boolean wasRemoved = node.lastMembership().wasRemoved(old.node())
-                || DataFolder.wasRemoved(dir, old.node());
+                || DataDirectory.wasRemoved(dir, old.node());
         var self = founder(dir, node);
         return new Membership(Lineage.successorOf(old.cluster(), Bootstrap.newId().uuid()),
                 List.of(new Member(wasRemoved ? Bootstrap.newId() : old.node(), self.name(), true,
@@ -259,7 +260,7 @@ public final class ClusterRecovery {
     }
 
     private static void requireSpace(TablesCopy copy, long tables) throws IOException {
-        long bytes = tables + NewLogFolder.BYTES_MAX;
+        long bytes = tables + NewLogDirectory.BYTES_MAX;
         long free = copy.freeBytes();
         if (free < bytes) {
             throw new IOException("this needs up to %d MB of disk space, and %d MB are free"

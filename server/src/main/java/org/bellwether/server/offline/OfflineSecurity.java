@@ -12,7 +12,7 @@ import org.bellwether.frontend.security.SecuritySettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Security for the commands that work on a folder while no node runs there: backup, restore and recovery.
+/// Security for the commands that work on a directory while no node runs there: backup, restore and recovery.
 final class OfflineSecurity {
     private static final Logger log = LoggerFactory.getLogger(OfflineSecurity.class);
 

@@ -26,13 +26,13 @@ import org.bellwether.raft.Membership;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.AtomicFile;
-import org.bellwether.server.folder.BackupFile;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.DataFolder;
-import org.bellwether.server.folder.Tables;
-import org.bellwether.server.folder.TablesCopy;
-import org.bellwether.server.folder.TablesOwner;
+import org.bellwether.server.directory.AtomicFile;
+import org.bellwether.server.directory.BackupFile;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.DataDirectory;
+import org.bellwether.server.directory.Tables;
+import org.bellwether.server.directory.TablesCopy;
+import org.bellwether.server.directory.TablesOwner;
 import org.bellwether.storage.KeyRangeSet;
 import org.bellwether.storage.ReadableRows;
 import org.bellwether.storage.ReadableTableFile;
@@ -61,7 +61,7 @@ public final class PartialBackup {
 
     /// Receives what the backup lacks. There may be a call for each key.
     public interface Report {
-        /// A finding of [FolderCheck].
+        /// A finding of [DirectoryCheck].
         void corruption(String finding);
 
         /// A loss that is not about certain keys.
@@ -78,10 +78,10 @@ public final class PartialBackup {
     /// @param isCorrupt  whether the directory is
     public record Outcome(BackupFile.Summary backup, boolean isComplete, boolean isCorrupt) {}
 
-    private PartialBackup(Path dir, Disk logFolder, Report report) throws IOException {
+    private PartialBackup(Path dir, Disk logDirectory, Report report) throws IOException {
         this.dir = dir;
         this.report = report;
-        this.log = new ReadableLog(logFolder);
+        this.log = new ReadableLog(logDirectory);
         this.survey = new LogSurvey(log);
     }
 
@@ -97,16 +97,16 @@ public final class PartialBackup {
         boolean hasLog = Bootstrap.isNode(dir);
         if (!hasLog) {
             Bootstrap.refuseUnfinishedCommand(dir);
-            if (!Files.isDirectory(dir.resolve(Tables.FOLDER)))
-                throw FolderCheck.noNodeIn(dir);
+            if (!Files.isDirectory(dir.resolve(Tables.DIRECTORY)))
+                throw DirectoryCheck.noNodeIn(dir);
         }
-        var check = hasLog ? FolderCheck.run(dir) : null;
+        var check = hasLog ? DirectoryCheck.run(dir) : null;
         var findings = check == null ? List.of("log/: it is missing") : check.findings();
         try (var part = AtomicFile.createOutput(file);
-                var scratch = new ScratchFolder(file);
-                var logFolder = DataFolder.open(hasLog ? dir : scratch.path())) {
+                var scratch = new ScratchDirectory(file);
+                var logDirectory = DataDirectory.open(hasLog ? dir : scratch.path())) {
             findings.forEach(report::corruption);
-            var backup = new PartialBackup(dir, logFolder, report);
+            var backup = new PartialBackup(dir, logDirectory, report);
             if (check != null && check.hasTornTail()) {
                 backup.lose("the end of the log is unreadable. That is normal after a power"
                         + " failure; otherwise the last writes may be lost");
@@ -124,7 +124,7 @@ public final class PartialBackup {
 
     private void write(Path scratch, AtomicFile out, boolean isLogCorrupt)
             throws IOException, StartException {
-        var tables = dir.resolve(Tables.FOLDER);
+        var tables = dir.resolve(Tables.DIRECTORY);
         var owner = ownerOf(tables);
         var identity = log.identity();
         if (owner != null && identity != null)
@@ -169,7 +169,7 @@ public final class PartialBackup {
         var head = decode(origin);
         if (identity == null) return true;
         return head == null
-                ? !Files.exists(dir.resolve(DataFolder.OLD_LOG))
+                ? !Files.exists(dir.resolve(DataDirectory.OLD_LOG))
                 : Membership.decode(head.membership().payload()).cluster()
                         .equals(identity.cluster());
     }

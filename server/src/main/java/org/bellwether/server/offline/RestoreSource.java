@@ -7,7 +7,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.archive.backups.RestorePoint;
 import org.bellwether.archive.backups.format.LogPart;
-import org.bellwether.server.folder.BackupFile;
+import org.bellwether.server.directory.BackupFile;
 import org.bellwether.storage.TableFormat;
 
 /// The data from which [BackupRestore] creates a cluster. Its text names it for the operator.

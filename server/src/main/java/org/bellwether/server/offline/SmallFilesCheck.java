@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.AccessFiles;
-import org.bellwether.server.folder.AdoptedSecrets;
-import org.bellwether.server.folder.JoinFiles;
+import org.bellwether.server.directory.AccessFiles;
+import org.bellwether.server.directory.AdoptedSecrets;
+import org.bellwether.server.directory.JoinFiles;
 
 /// Checks the small files of a data directory that a start, or a local `bell`, reads.
 final class SmallFilesCheck {

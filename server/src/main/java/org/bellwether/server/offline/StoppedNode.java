@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Member;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.Recovered;
@@ -15,31 +15,32 @@ import org.bellwether.raft.Membership;
 import org.bellwether.raft.Position;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.DataFolder;
-import org.bellwether.server.folder.MemberHistory;
-import org.bellwether.server.folder.Tables;
-import org.bellwether.server.folder.TablesCopy;
-import org.bellwether.server.folder.TablesOwner;
+import org.bellwether.server.directory.DataDirectory;
+import org.bellwether.server.directory.MemberHistory;
+import org.bellwether.server.directory.Tables;
+import org.bellwether.server.directory.TablesCopy;
+import org.bellwether.server.directory.TablesOwner;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageException;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the data folder of a node that is not running.
+/// Opens the data directory of a node that is not running.
 public final class StoppedNode implements AutoCloseable {
     private static final int READ_BYTES = 1 << 20;
     /// Overhead of a row in a backup, beside key and value.
     private static final int ROW_BYTES = 48;
 
-    private final FolderDisk disk;
+    private final DirectoryDisk disk;
     private final SegmentedLog log;
     private final Tables tables;
     final Identity identity;
     final Recovered recovered;
     private boolean areFilesClosed;
 
-    private StoppedNode(FolderDisk disk, SegmentedLog log, Identity identity, Recovered recovered,
+    private StoppedNode(DirectoryDisk disk, SegmentedLog log, Identity identity,
+            Recovered recovered,
             Tables tables) {
         this.disk = disk;
         this.log = log;
@@ -59,34 +60,35 @@ public final class StoppedNode implements AutoCloseable {
     ///
     /// @param scratch gets a copy of the tables
     static StoppedNode openToRead(Path dir, Path scratch) throws StartException {
-        return open(dir, dir.resolve(DataFolder.LOG), identity -> {
-            TablesOwner.requireCluster(dir.resolve(Tables.FOLDER), identity.cluster());
-            var kind = Tables.kindOf(dir.resolve(Tables.FOLDER));
+        return open(dir, dir.resolve(DataDirectory.LOG), identity -> {
+            TablesOwner.requireCluster(dir.resolve(Tables.DIRECTORY), identity.cluster());
+            var kind = Tables.kindOf(dir.resolve(Tables.DIRECTORY));
             return kind == null
                     ? new Tables(new MemoryStorage(), null)
                     : TablesCopy.openElsewhere(dir, kind, scratch);
         });
     }
 
-    /// @throws StartException if there is no node, or the folder is in use or damaged
-    static StoppedNode open(Path dir, Path logFolder, TablesOpener opening) throws StartException {
-        FolderDisk disk = null;
+    /// @throws StartException if there is no node, or the directory is in use or corrupt
+    static StoppedNode open(Path dir, Path logDirectory, TablesOpener opening)
+            throws StartException {
+        DirectoryDisk disk = null;
         try {
-            disk = new FolderDisk(logFolder);
+            disk = new DirectoryDisk(logDirectory);
             var identity = SegmentedLog.identify(disk);
             var log = new SegmentedLog(disk, LogConfig.DEFAULT, identity);
             Recovered recovered;
             try (var _ = Tables.lock(dir)) {
                 recovered = log.open();
             }
-            DataFolder.warnAboutTornTail(disk, log);
+            DataDirectory.warnAboutTornTail(disk, log);
             return new StoppedNode(disk, log, identity, recovered, opening.tables(identity));
         } catch (IOException broken) {
-            if (disk != null) DataFolder.close(disk);
+            if (disk != null) DataDirectory.close(disk);
             throw new StartException("cannot read the node in " + dir + ": " + broken.getMessage(),
                     broken);
         } catch (StartException | StorageException refused) {
-            if (disk != null) DataFolder.close(disk);
+            if (disk != null) DataDirectory.close(disk);
             throw refused;
         }
     }
@@ -175,7 +177,7 @@ public final class StoppedNode implements AutoCloseable {
         return list.cluster().equals(identity.cluster()) ? null : list;
     }
 
-    /// Closes the log and the tables. The log folder stays locked until [#close].
+    /// Closes the log and the tables. The log directory stays locked until [#close].
     void closeFiles() throws IOException {
         if (areFilesClosed) return;
         areFilesClosed = true;
@@ -191,7 +193,7 @@ public final class StoppedNode implements AutoCloseable {
         try {
             closeFiles();
         } finally {
-            DataFolder.close(disk);
+            DataDirectory.close(disk);
         }
     }
 }

@@ -1,4 +1,4 @@
-/// The commands that work on the folder of a stopped node: check, backup, restore and recovery.
+/// The commands that work on the directory of a stopped node: check, backup, restore and recovery.
 @NullMarked
 package org.bellwether.server.offline;
 

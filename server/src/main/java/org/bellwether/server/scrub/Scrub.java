@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.bellwether.store.ClusterEvent;
 import org.bellwether.checks.ScrubStatus;
 import org.bellwether.node.integrity.ScrubTarget;
-import org.bellwether.server.folder.NodeFolder;
+import org.bellwether.server.directory.NodeDirectory;
 import org.bellwether.server.scrub.ScrubPass.Stage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +30,7 @@ public final class Scrub implements AutoCloseable {
     private static final long DELAY_MILLIS_MIN = 100;
 
     private final ScrubTarget node;
-    private final NodeFolder folder;
+    private final NodeDirectory directory;
     private final ScheduledExecutorService loop;
     /// Null if the scrub is off. The record then still counts the repairs.
     private final @Nullable ScrubSchedule schedule;
@@ -43,16 +43,16 @@ public final class Scrub implements AutoCloseable {
     private volatile @Nullable Thread thread;
 
     /// @param interval zero turns the scrub off
-    public Scrub(ScrubTarget node, NodeFolder folder, ScheduledExecutorService loop,
+    public Scrub(ScrubTarget node, NodeDirectory directory, ScheduledExecutorService loop,
             Duration interval) {
         this.node = node;
-        this.folder = folder;
+        this.directory = directory;
         this.loop = loop;
         this.schedule = interval.isZero()
                 ? null
-                : ScrubSchedule.of(interval, folder.identity().node());
+                : ScrubSchedule.of(interval, directory.identity().node());
         long now = System.currentTimeMillis();
-        var stored = ScrubRecord.read(folder.dir(), now);
+        var stored = ScrubRecord.read(directory.dir(), now);
         this.record = stored.sinceMillis() == 0 ? stored.waitingSince(now) : stored;
         if (schedule != null)
             dueNanos = System.nanoTime() + schedule.untilDue(record, now).toNanos();
@@ -79,7 +79,7 @@ public final class Scrub implements AutoCloseable {
     /// Counts the repairs of this node.
     public void onEvent(ClusterEvent event) {
         if (event.kind() == ClusterEvent.Kind.STATE_REPAIRED
-                && folder.identity().node().equals(event.node()))
+                && directory.identity().node().equals(event.node()))
             save(record.withRepair(System.currentTimeMillis()));
     }
 
@@ -91,7 +91,7 @@ public final class Scrub implements AutoCloseable {
             scheduleNext(plan);
             return;
         }
-        var pass = new ScrubPass(node, folder, loop, closed, this::foundCorruptFile);
+        var pass = new ScrubPass(node, directory, loop, closed, this::foundCorruptFile);
         thread = Thread.ofPlatform().name("scrub").daemon()
                 .start(() -> run(pass, stages, plan, isDue));
     }
@@ -119,7 +119,7 @@ public final class Scrub implements AutoCloseable {
     private void filesVerified(Stage stage, boolean isIntact) {
         if (!isIntact) {
             log.error("a corrupt file in {} is not repaired, so this node may be unable to restart."
-                    + " Take a backup while it runs", folder.dir());
+                    + " Take a backup while it runs", directory.dir());
         } else if (corrupt.remove(stage)) {
             node.fileRepaired();
         }
@@ -165,9 +165,9 @@ public final class Scrub implements AutoCloseable {
 
     private void save(ScrubRecord next) {
         record = next;
-        folder.background().execute(() -> {
+        directory.background().execute(() -> {
             try {
-                next.write(folder.dir());
+                next.write(directory.dir());
             } catch (IOException failed) {
                 log.warn("cannot record the scrub's progress: {}", failed.toString());
             }

@@ -14,10 +14,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.bellwether.log.SegmentFile;
 import org.bellwether.node.integrity.ScrubTarget;
-import org.bellwether.server.folder.NodeFolder;
+import org.bellwether.server.directory.NodeDirectory;
 import org.bellwether.storage.CorruptFile;
-import org.bellwether.storage.StorageDamagedException;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.TableCorruption;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +44,7 @@ final class ScrubPass {
     }
 
     private final ScrubTarget node;
-    private final NodeFolder folder;
+    private final NodeDirectory directory;
     private final Executor loop;
     private final CountDownLatch closed;
     private final Consumer<Stage> onCorruptFile;
@@ -56,10 +56,10 @@ final class ScrubPass {
     ///
     /// @param closed        ends the pass
     /// @param onCorruptFile called on the loop before the repair of a file begins
-    ScrubPass(ScrubTarget node, NodeFolder folder, Executor loop, CountDownLatch closed,
+    ScrubPass(ScrubTarget node, NodeDirectory directory, Executor loop, CountDownLatch closed,
             Consumer<Stage> onCorruptFile) {
         this.node = node;
-        this.folder = folder;
+        this.directory = directory;
         this.loop = loop;
         this.closed = closed;
         this.onCorruptFile = onCorruptFile;
@@ -83,12 +83,12 @@ final class ScrubPass {
 
     private boolean scrubLog() throws IOException {
         boolean isIntact = scrubSmallFiles();
-        for (var segment : onDisk(folder.log()::segmentFiles)) {
+        for (var segment : onDisk(directory.log()::segmentFiles)) {
             if (segment.findCorruption(pace::pauseIfDue) == null) continue;
             var reason = findCorruptionAgain(segment);
             if (reason == null) continue;
             reportFile(Stage.LOG, "file " + segment.name() + ": " + reason);
-            long through = onDisk(() -> folder.log().retire(segment));
+            long through = onDisk(() -> directory.log().retire(segment));
             if (through > 0) replaceFiles(() -> node.discardLogThrough(through));
             isIntact &= findCorruptionAgain(segment) == null;
         }
@@ -96,13 +96,13 @@ final class ScrubPass {
     }
 
     private boolean scrubSmallFiles() {
-        if (onDisk(folder.log()::verifySmallFiles).isEmpty()) return true;
-        var reasons = onDisk(folder.log()::verifySmallFiles);
+        if (onDisk(directory.log()::verifySmallFiles).isEmpty()) return true;
+        var reasons = onDisk(directory.log()::verifySmallFiles);
         if (reasons.isEmpty()) return true;
         reasons.forEach(reason -> reportFile(Stage.LOG, reason));
         return onDisk(() -> {
-            folder.log().rewriteSmallFiles();
-            return folder.log().verifySmallFiles().isEmpty();
+            directory.log().rewriteSmallFiles();
+            return directory.log().verifySmallFiles().isEmpty();
         });
     }
 
@@ -114,26 +114,26 @@ final class ScrubPass {
     }
 
     private @Nullable SegmentFile current(SegmentFile earlier) {
-        return onDisk(folder.log()::segmentFiles).stream()
+        return onDisk(directory.log()::segmentFiles).stream()
                 .filter(segment -> segment.name().equals(earlier.name())).findFirst().orElse(null);
     }
 
     private boolean scrubTableFiles() {
         boolean needsRewrite = false;
-        for (var file : folder.storage().verifyFiles(pace::pauseIfDue)) {
+        for (var file : directory.storage().verifyFiles(pace::pauseIfDue)) {
             needsRewrite |= file.isRewritable();
             if (!file.isRewritable() && !file.reason().contains(".sst")) {
                 log.error("a restart would not find the data in {}. Unless another node is"
-                        + " healthy, take a backup while this one runs", folder.dir());
+                        + " healthy, take a backup while this one runs", directory.dir());
             }
             if (file.isRewritable())
                 reportFile(Stage.TABLE_FILES, file.reason());
             else
-                report(new TableDamage(TableDamage.Severity.BAD_BLOCK, file.reason()));
+                report(new TableCorruption(TableCorruption.Severity.BAD_BLOCK, file.reason()));
         }
         if (!needsRewrite) return true;
         replaceFiles(node::rewriteTables);
-        return folder.storage().verifyFiles(pace::pauseIfDue).stream()
+        return directory.storage().verifyFiles(pace::pauseIfDue).stream()
                 .noneMatch(CorruptFile::isRewritable);
     }
 
@@ -141,31 +141,31 @@ final class ScrubPass {
     /// does not hide it: the running checksum then subtracts what it never added.
     private void scrubRows() {
         // The release of a view can start a compaction, which would halt the node at a bad block.
-        if (onLoop(node::hasDamagedTables)) return;
-        var damage = findWrongRows() == null ? null : findWrongRows();
-        if (damage != null) report(damage);
+        if (onLoop(node::hasCorruptTables)) return;
+        var corruption = findWrongRows() == null ? null : findWrongRows();
+        if (corruption != null) report(corruption);
     }
 
-    private @Nullable TableDamage findWrongRows() {
+    private @Nullable TableCorruption findWrongRows() {
         try (var rows = onLoop(node::view)) {
             view = rows;
             requireGoingOn();
             var found = rows.sumRows(pace::pauseIfDue);
             var written = rows.metadata().checksum();
-            return found.equals(written) ? null : TableDamage.wrongRows(found, written);
-        } catch (StorageDamagedException unreadable) {
-            return TableDamage.badBlock(unreadable);
+            return found.equals(written) ? null : TableCorruption.wrongRows(found, written);
+        } catch (CorruptStorageException unreadable) {
+            return TableCorruption.badBlock(unreadable);
         } finally {
             view = null;
         }
     }
 
-    private void report(TableDamage damage) {
-        runOnLoop(() -> node.tablesDamaged(damage));
+    private void report(TableCorruption corruption) {
+        runOnLoop(() -> node.tablesCorrupted(corruption));
     }
 
     private void reportFile(Stage stage, String reason) {
-        log.warn("the scrub has found corruption in {}: {}", folder.dir(), reason);
+        log.warn("the scrub has found corruption in {}: {}", directory.dir(), reason);
         runOnLoop(() -> onCorruptFile.accept(stage));
     }
 
@@ -214,7 +214,7 @@ final class ScrubPass {
 
     /// The loop submits the task, so that it never comes between a write of the log and its sync.
     private <T> T onDisk(Callable<T> task) {
-        return await(work -> runOnLoop(() -> folder.disk().execute(work)), task);
+        return await(work -> runOnLoop(() -> directory.disk().execute(work)), task);
     }
 
     /// Stops waiting when the scrub is closed, because the disk may hang.

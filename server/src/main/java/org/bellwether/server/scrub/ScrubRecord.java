@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
-import org.bellwether.server.folder.AtomicFile;
+import org.bellwether.server.directory.AtomicFile;
 
 /// The file `scrub` in the data directory. It is only a hint: without it, the node scrubs within a
 /// day. Times are in milliseconds since 1970, and 0 for never.

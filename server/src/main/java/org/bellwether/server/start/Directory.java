@@ -3,8 +3,8 @@ package org.bellwether.server.start;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.NodeId;
 import org.bellwether.server.config.PublicAddresses;
-import org.bellwether.server.folder.DamagedFolder;
-import org.bellwether.server.folder.FolderCluster;
+import org.bellwether.server.directory.CorruptDirectory;
+import org.bellwether.server.directory.DirectoryCluster;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a data directory.
@@ -16,7 +16,7 @@ public sealed interface Directory {
     ///
     /// @param isNew   whether this start has created it
     /// @param listing matters only if the node has a new address
-    record Intact(FolderCluster cluster, boolean isNew, Listing listing) implements Directory {}
+    record Intact(DirectoryCluster cluster, boolean isNew, Listing listing) implements Directory {}
 
     /// A node that knows of its removal.
     ///
@@ -28,10 +28,10 @@ public sealed interface Directory {
     /// @param node     its old ID; null if that is lost too
     /// @param self     the addresses that it would advertise
     /// @param hasAsked whether it has asked to join, so that a successor may be a member already
-    record Corrupt(DamagedFolder damage, ClusterId cluster, @Nullable NodeId node,
+    record Corrupt(CorruptDirectory corruption, ClusterId cluster, @Nullable NodeId node,
             PublicAddresses self, boolean hasAsked) implements Directory {
         public Corrupt afterAsking() {
-            return new Corrupt(damage, cluster, node, self, true);
+            return new Corrupt(corruption, cluster, node, self, true);
         }
     }
 

@@ -12,14 +12,14 @@ import org.bellwether.server.config.ListenCheck;
 import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.AccessFiles;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.ClaimNote;
-import org.bellwether.server.folder.DamagedFolder;
-import org.bellwether.server.folder.JoinFiles;
-import org.bellwether.server.folder.NodeFolder;
-import org.bellwether.server.folder.RecoveryAdvice;
-import org.bellwether.server.folder.RemovedFolder;
+import org.bellwether.server.directory.AccessFiles;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.ClaimNote;
+import org.bellwether.server.directory.CorruptDirectory;
+import org.bellwether.server.directory.JoinFiles;
+import org.bellwether.server.directory.NodeDirectory;
+import org.bellwether.server.directory.RecoveryAdvice;
+import org.bellwether.server.directory.RemovedDirectory;
 import org.bellwether.server.transport.ClaimListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +43,7 @@ public final class NodeStart<T> {
     /// The same line twice a second would hide others.
     private String logged = "";
 
-    private record OpenNode(NodeFolder folder, ServerConfig config) {}
+    private record OpenNode(NodeDirectory opened, ServerConfig config) {}
 
     private NodeStart(StartOptions options, Performer<T> performer) {
         this.options = options;
@@ -60,7 +60,7 @@ public final class NodeStart<T> {
             throw new StartException("cannot use " + options.dir() + ": " + broken.getMessage(),
                     broken);
         } finally {
-            if (start.open != null) start.open.folder().close();
+            if (start.open != null) start.open.opened().close();
         }
     }
 
@@ -84,7 +84,7 @@ public final class NodeStart<T> {
                     var node = Objects.requireNonNull(open);
                     open = null;
                     try {
-                        return performer.resume(node.folder(), node.config());
+                        return performer.resume(node.opened(), node.config());
                     } catch (StartException refused) {
                         setDirectory(corruptionBehind(refused));
                     }
@@ -95,10 +95,10 @@ public final class NodeStart<T> {
 
     /// @param isNew whether this start has put the node there
     private void read(boolean isNew) throws StartException, IOException {
-        DamagedFolder.finishSettingAside(dir);
-        var damaged = DamagedFolder.withoutLog(dir);
-        if (damaged != null) {
-            setDirectory(corrupt(damaged));
+        CorruptDirectory.finishSettingAside(dir);
+        var corrupt = CorruptDirectory.withoutLog(dir);
+        if (corrupt != null) {
+            setDirectory(corrupt(corrupt));
         } else if (Bootstrap.isNode(dir)) {
             if (isNew) Files.deleteIfExists(ClaimNote.in(dir));
             setDirectory(openNode(isNew));
@@ -119,9 +119,9 @@ public final class NodeStart<T> {
         if (!found.isPrepared()) performer.prepare(false, null);
         found = found.afterPreparing();
         try {
-            var folder = NodeFolder.open(config);
-            open = new OpenNode(folder, config);
-            var cluster = folder.cluster();
+            var opened = NodeDirectory.open(config);
+            open = new OpenNode(opened, config);
+            var cluster = opened.cluster();
             if (cluster.isAlone())
                 found = found.withClaim(
                         ClaimNote.read(dir, cluster.self().peer(), cluster.self().name()));
@@ -132,29 +132,29 @@ public final class NodeStart<T> {
             if (!(refused.getCause() instanceof RemovedException removed)
                     || removed.successor() != null)
                 return corruptionBehind(refused);
-            var own = RemovedFolder.identify(dir);
+            var own = RemovedDirectory.identify(dir);
             return new Directory.Removed(own.node(), own.cluster(), refused.getMessage());
         }
     }
 
     /// @throws StartException the given one, if it has another cause, or if the node is a new one
     private Directory corruptionBehind(StartException refused) throws StartException {
-        var damaged = DamagedFolder.causing(dir, refused);
-        if (damaged == null || nonce != null) throw refused;
-        return corrupt(damaged);
+        var corrupt = CorruptDirectory.causing(dir, refused);
+        if (corrupt == null || nonce != null) throw refused;
+        return corrupt(corrupt);
     }
 
-    private Directory corrupt(DamagedFolder damaged) throws StartException {
-        var cluster = damaged.cluster();
+    private Directory corrupt(CorruptDirectory corrupt) throws StartException {
+        var cluster = corrupt.cluster();
         PublicAddresses self;
         try {
             self = configOfNewNode(true).newNodeAddresses();
         } catch (StartException unfit) {
             throw new StartException(
-                    damaged.refusalBecause("of this error: " + unfit.getMessage()));
+                    corrupt.refusalBecause("of this error: " + unfit.getMessage()));
         }
-        log.error("{}. The node tries to join its cluster again", damaged.problem());
-        return new Directory.Corrupt(damaged, cluster, damaged.node(), self,
+        log.error("{}. The node tries to join its cluster again", corrupt.problem());
+        return new Directory.Corrupt(corrupt, cluster, corrupt.node(), self,
                 Files.exists(dir.resolve(JoinFiles.NONCE)));
     }
 
@@ -233,12 +233,12 @@ public final class NodeStart<T> {
         if (step.oldData() == StartStep.OldData.DELETE) {
             log.warn("this node was removed, and has joined again; deleting its old data in {}",
                     dir);
-            RemovedFolder.erase(dir);
+            RemovedDirectory.erase(dir);
         } else if (step.oldData() == StartStep.OldData.SET_ASIDE
                 && directory instanceof Directory.Corrupt corrupt) {
             log.warn("joining as a new node, which needs space for a second copy of the data. The"
                     + " old one is in {}, which you can delete once this node is ready",
-                    corrupt.damage().setAside(node.cluster()));
+                    corrupt.corruption().setAside(node.cluster()));
         }
         Bootstrap.createJoiningNode(dir, node.node(), node.cluster(), node.bootstrap().array(),
                 node.members(), step.admission().security());

@@ -3,8 +3,8 @@ package org.bellwether.server.start;
 import org.bellwether.api.Command;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.AddressChange;
-import org.bellwether.server.folder.NodeFolder;
+import org.bellwether.server.directory.AddressChange;
+import org.bellwether.server.directory.NodeDirectory;
 import org.bellwether.server.transport.Claim;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +55,8 @@ public interface Performer<T> {
     /// @return whether `bell init` has created a cluster meanwhile
     boolean pause(StartStep.Wait step) throws StartException;
 
-    /// Runs the node, which takes over the folder even if this fails.
-    T resume(NodeFolder folder, ServerConfig config) throws StartException;
+    /// Runs the node, which takes over the directory even if this fails.
+    T resume(NodeDirectory dir, ServerConfig config) throws StartException;
 
     /// Throws the error that ends the start.
     default void refuse(StartStep.Refuse step) throws StartException {

@@ -10,9 +10,9 @@ import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.raft.Lineage;
-import org.bellwether.server.folder.ClaimNote;
-import org.bellwether.server.folder.FolderCluster;
-import org.bellwether.server.folder.RecoveryAdvice;
+import org.bellwether.server.directory.ClaimNote;
+import org.bellwether.server.directory.DirectoryCluster;
+import org.bellwether.server.directory.RecoveryAdvice;
 import org.bellwether.server.transport.Claim;
 import org.jspecify.annotations.Nullable;
 import org.bellwether.server.start.StartStep.Refuse.Cause;
@@ -47,7 +47,7 @@ public final class StartDecision {
     /// was silent at its start.
     ///
     /// @param name of that member
-    public static boolean yieldsTo(Claim claim, FolderCluster own, String name, long nowMillis) {
+    public static boolean yieldsTo(Claim claim, DirectoryCluster own, String name, long nowMillis) {
         // The ID begins with the time of its creation.
         long ageMillis = nowMillis - (own.id().uuid().getMostSignificantBits() >>> 16);
         return own.isAlone() && own.removed().isEmpty() && ageMillis >= 0
@@ -135,7 +135,7 @@ public final class StartDecision {
 
     /// A node that has created a cluster for itself alone was probably started once for a try. Every
     /// other node starts without asking: a contact of another cluster must not stop its members.
-    private static StartStep ofJoined(StartOptions options, FolderCluster cluster, Answer last) {
+    private static StartStep ofJoined(StartOptions options, DirectoryCluster cluster, Answer last) {
         if (!cluster.isAlone()) return new StartStep.Resume();
         if (options.proof() == Proof.TOKEN && !cluster.isSecure())
             return refuseToJoin(options, cluster, "the token");
@@ -148,7 +148,7 @@ public final class StartDecision {
         return new StartStep.Resume();
     }
 
-    private static StartStep refuseToJoin(StartOptions options, FolderCluster cluster,
+    private static StartStep refuseToJoin(StartOptions options, DirectoryCluster cluster,
             String other) {
         return new StartStep.Refuse(options.dir() + " holds cluster " + cluster.id() + ", but "
                 + other
@@ -159,7 +159,8 @@ public final class StartDecision {
     /// The only member of a cluster is its own majority, and its disk cannot tell whether another
     /// listed node serves under the same name: it may be an old copy, or one of two imports from
     /// Redis. So it waits at each start, until all other listed nodes run and are empty or removed.
-    private static StartStep ofListed(StartOptions options, FolderCluster cluster, Findings found) {
+    private static StartStep ofListed(StartOptions options, DirectoryCluster cluster,
+            Findings found) {
         if (found.last() instanceof Answer.States(var peers)) {
             var refusal = refusalBeside(cluster.id(), peers);
             return refusal == null ? new StartStep.Resume() : new StartStep.Refuse(refusal);
@@ -179,7 +180,7 @@ public final class StartDecision {
     }
 
     /// Returns the listed nodes that are no members.
-    public static List<Address> strangersOf(StartOptions options, FolderCluster cluster) {
+    public static List<Address> strangersOf(StartOptions options, DirectoryCluster cluster) {
         var members = Stream.concat(Stream.of(cluster.self()), cluster.peers().stream())
                 .map(member -> member.peer().host().toLowerCase(Locale.ROOT)).toList();
         return options.contacts().stream().filter(node -> !members.contains(node.host())).toList();
@@ -249,7 +250,7 @@ public final class StartDecision {
                 if (!contacts.isEmpty())
                     yield new StartStep.Ask(contacts, proofsOfFormerMember(options));
                 yield found.hasListened()
-                        ? new StartStep.Refuse(corrupt.damage().refusalBecause(
+                        ? new StartStep.Refuse(corrupt.corruption().refusalBecause(
                                 "it knows no other node, and none dials " + corrupt.self().peer()))
                         : new StartStep.Listen();
             }
@@ -294,16 +295,16 @@ public final class StartDecision {
                 .anyMatch(member -> member.peer().equals(corrupt.self().peer())
                         && (id == null || corrupt.hasAsked() || member.equals(old)));
         if (hasPlace) return null;
-        var damage = corrupt.damage();
+        var corruption = corrupt.corruption();
         if (old != null) {
             return new StartStep.Refuse(
-                    damage.refusalBecause("its cluster knows it at " + old.peer()
+                    corruption.refusalBecause("its cluster knows it at " + old.peer()
                             + ", and its options give it " + corrupt.self().peer()));
         }
         return id == null
-                ? new StartStep.Refuse(damage.refusalBecause("no member has the peer address "
+                ? new StartStep.Refuse(corruption.refusalBecause("no member has the peer address "
                         + corrupt.self().peer() + ": it was removed, or it had another address"))
-                : new StartStep.Refuse(damage.refusalBecause("it was removed from the cluster"),
+                : new StartStep.Refuse(corruption.refusalBecause("it was removed from the cluster"),
                         Cause.REMOVAL);
     }
 

@@ -16,7 +16,7 @@ import org.bellwether.log.Identity;
 import org.bellwether.transport.BadFrameException;
 import org.jspecify.annotations.Nullable;
 
-/// Asks whether another process runs as this node, from a copy of its folder.
+/// Asks whether another process runs as this node, from a copy of its directory.
 ///
 /// The question is a [Hello] from the node to itself. Every version of the program refuses it, with
 /// a reason that names the node. Blocks, so it is not for the event loop.

@@ -13,7 +13,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// Notices that another process runs as this node, from a copy of its folder. The one that has been
+/// Notices that another process runs as this node, from a copy of its directory. The one that has been
 /// running for longer continues, and the other stops.
 ///
 /// Peers that hear from one process refuse the other, and say where the first one is. A node without

@@ -59,7 +59,7 @@ record Hello(int protocol, int format, ClusterId cluster, NodeId from, NodeId ex
         return HEAD_BYTES + hostBytes + CRC_BYTES;
     }
 
-    /// @throws BadFrameException if the bytes are damaged
+    /// @throws BadFrameException if the bytes are corrupt
     static Hello decode(byte[] bytes) throws BadFrameException {
         var in = ByteBuffer.wrap(bytes);
         int crcAt = bytes.length - CRC_BYTES;

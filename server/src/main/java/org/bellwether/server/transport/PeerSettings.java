@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param listen          where this node accepts links; port 0 takes a free port
 /// @param advertised      where peers dial it; null for the same address
 /// @param random          adds jitter to the pauses between reconnects
-/// @param processInfo     the ID and the data folder of this process. If a second process runs as
+/// @param processInfo     the ID and the data directory of this process. If a second process runs as
 ///                        the same node, its error message shows them
 /// @param formerAddresses where peers dialed this node before it moved
 /// @param tls             certificates for the links; none in an open cluster

@@ -21,8 +21,8 @@ import org.bellwether.http.HttpServer;
 import org.bellwether.http.routes.NodeSecurity;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.server.LocalServers;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.JoinFiles;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.JoinFiles;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,8 +71,8 @@ class ClusterFileVersionsTest {
     }
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        dir = folder;
+    void start(@TempDir Path directory) throws Exception {
+        dir = directory;
         nodes = new LocalServers(dir);
         long now = System.currentTimeMillis();
         Bootstrap.createCluster(List.of(nodes.node(1), nodes.node(2)), 2, InitialSecurity

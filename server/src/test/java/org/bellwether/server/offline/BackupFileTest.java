@@ -18,16 +18,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.bellwether.api.Address;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.BackupFile;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.DataFolder;
-import org.bellwether.server.folder.NodeFolder;
-import org.bellwether.server.folder.Tables;
+import org.bellwether.server.directory.BackupFile;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.DataDirectory;
+import org.bellwether.server.directory.NodeDirectory;
+import org.bellwether.server.directory.Tables;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,7 +75,7 @@ class BackupFileTest {
     }
 
     @Test
-    void aBackupKeepsOtherFilesInTheFolder() throws Exception {
+    void aBackupKeepsOtherFilesInTheDirectory() throws Exception {
         Files.delete(backup);
         var others = new String[]{"b.backup.20261127.part", "b.backup.mine.part",
                 "b.backup." + UUID.randomUUID(), "b.backup2.part", "b.part"};
@@ -115,7 +115,7 @@ class BackupFileTest {
     }
 
     @Test
-    void aDamagedBackupIsNotRestored() throws Exception {
+    void aCorruptBackupIsNotRestored() throws Exception {
         var bytes = Files.readAllBytes(backup);
         bytes[bytes.length / 2] ^= 1;
         var copy = dir.resolve("copy.backup");
@@ -129,8 +129,8 @@ class BackupFileTest {
     void dataAfterTheEndOfABackupIsRefused() throws Exception {
         Files.write(backup, "junk".repeat(10).getBytes(StandardCharsets.UTF_8),
                 StandardOpenOption.APPEND);
-        var damaged = assertThrows(IOException.class, () -> BackupFile.check(backup));
-        assertTrue(String.valueOf(damaged.getMessage()).contains("there is data after its end"));
+        var corrupt = assertThrows(IOException.class, () -> BackupFile.check(backup));
+        assertTrue(String.valueOf(corrupt.getMessage()).contains("there is data after its end"));
         var into = dir.resolve("r");
         assertThrows(StartException.class, () -> restore(into));
         assertFalse(Bootstrap.isNode(into));
@@ -146,9 +146,9 @@ class BackupFileTest {
         for (int length = 32; length < snapshot.length; length += 7) {
             if (length == bytes.length) continue; // a whole backup
             Files.write(backup, Arrays.copyOf(snapshot, length));
-            var damaged = assertThrows(IOException.class, () -> BackupFile.check(backup));
-            assertTrue(String.valueOf(damaged.getMessage()).contains("truncated"),
-                    damaged::getMessage);
+            var corrupt = assertThrows(IOException.class, () -> BackupFile.check(backup));
+            assertTrue(String.valueOf(corrupt.getMessage()).contains("truncated"),
+                    corrupt::getMessage);
         }
     }
 
@@ -159,8 +159,8 @@ class BackupFileTest {
         var theirs = dir.resolve("theirs");
         restore(ours);
         restore(theirs);
-        Folders.delete(ours.resolve(Tables.FOLDER));
-        Files.move(theirs.resolve(Tables.FOLDER), ours.resolve(Tables.FOLDER));
+        Directories.delete(ours.resolve(Tables.DIRECTORY));
+        Files.move(theirs.resolve(Tables.DIRECTORY), ours.resolve(Tables.DIRECTORY));
         int port = Ports.row(2);
         var config = new ServerConfig(ours, new Address("127.0.0.1", port),
                 new Address("127.0.0.1", port + 1), false).withStorage(StorageKind.MEMORY);
@@ -175,14 +175,14 @@ class BackupFileTest {
     void aKilledRestoreCanBeRepeated() throws Exception {
         var into = dir.resolve("r");
         // Killed while the tables were filled.
-        DataFolder.markRestore(into);
-        Files.createDirectories(into.resolve(Tables.FOLDER));
-        Files.write(into.resolve(Tables.FOLDER).resolve("tables"), new byte[3]);
+        DataDirectory.markRestore(into);
+        Files.createDirectories(into.resolve(Tables.DIRECTORY));
+        Files.write(into.resolve(Tables.DIRECTORY).resolve("tables"), new byte[3]);
         var done = restore(into);
-        assertFalse(DataFolder.isRestoreUnfinished(into));
+        assertFalse(DataDirectory.isRestoreUnfinished(into));
         assertTrue(Bootstrap.isNode(into));
         // Killed while the log was made.
-        DataFolder.markRestore(into);
+        DataDirectory.markRestore(into);
         try (var files = Files.list(into.resolve("log"))) {
             for (var each : files.toList())
                 Files.delete(each);
@@ -190,24 +190,24 @@ class BackupFileTest {
         Files.write(into.resolve("log").resolve("new-log"), new byte[512]);
         assertEquals(done.revision(), restore(into).revision());
         // Killed after the last step.
-        DataFolder.markRestore(into);
+        DataDirectory.markRestore(into);
         var refused = assertThrows(StartException.class, () -> restore(into));
         assertTrue(String.valueOf(refused.getMessage()).contains("an earlier restore created it"));
-        assertFalse(DataFolder.isRestoreUnfinished(into));
+        assertFalse(DataDirectory.isRestoreUnfinished(into));
         assertTrue(String.valueOf(assertThrows(StartException.class, () -> restore(into))
                 .getMessage()).contains("nothing was changed"));
     }
 
     @Test
-    void theFolderOfAKilledRestoreIsNoNode_andTheErrorSaysWhy() throws Exception {
+    void theDirectoryOfAKilledRestoreIsNoNode_andTheErrorSaysWhy() throws Exception {
         var into = dir.resolve("r");
-        DataFolder.markRestore(into);
+        DataDirectory.markRestore(into);
         for (boolean tables : new boolean[]{false, true}) {
-            if (tables) Files.createDirectories(into.resolve(Tables.FOLDER));
+            if (tables) Files.createDirectories(into.resolve(Tables.DIRECTORY));
             var founded = assertThrows(StartException.class, () -> Bootstrap.createCluster(
                     List.of(new Bootstrap.Founder(into, "n1", HTTP, PEER))));
             var started = assertThrows(StartException.class,
-                    () -> NodeFolder.open(new ServerConfig(into, HTTP, PEER, false)));
+                    () -> NodeDirectory.open(new ServerConfig(into, HTTP, PEER, false)));
             for (var refused : List.of(founded, started)) {
                 assertEquals("a restore into " + into
                         + " was interrupted: run it again; nothing was changed",
@@ -218,22 +218,22 @@ class BackupFileTest {
         assertTrue(Bootstrap.isNode(into));
     }
 
-    /// If the length itself is damaged, the error can only say that there is less data than that.
+    /// If the length itself is corrupt, the error can only say that there is less data than that.
     @Test
-    void aWrongLengthIsReportedAsDamage_notAsTruncation() throws Exception {
+    void aWrongLengthIsReportedAsCorruption_notAsTruncation() throws Exception {
         var bytes = Files.readAllBytes(backup);
         int origin = ByteBuffer.wrap(bytes).getInt(32);
-        damaged(with(bytes, 32, origin + (1 << 20)), "offset " + bytes.length
+        corrupt(with(bytes, 32, origin + (1 << 20)), "offset " + bytes.length
                 + ": it ends within the 1048" + (576 + origin)
                 + " bytes that the header gives its origin: it is truncated,"
                 + " or that length is wrong");
-        damaged(with(bytes, 32, origin - 1), "offset 0: the header fails its checksum");
+        corrupt(with(bytes, 32, origin - 1), "offset 0: the header fails its checksum");
         // After the head there is only one block here.
         int block = 56 + origin + 4;
-        damaged(with(bytes, block, 77_777), "offset " + bytes.length
+        corrupt(with(bytes, block, 77_777), "offset " + bytes.length
                 + ": it ends within the 77777 bytes that a block says it has: it is truncated, or"
                 + " that length is wrong");
-        damaged(Arrays.copyOf(bytes, 20), "offset 20: it is truncated");
+        corrupt(Arrays.copyOf(bytes, 20), "offset 20: it is truncated");
     }
 
     private static byte[] with(byte[] bytes, int at, int number) {
@@ -242,9 +242,9 @@ class BackupFileTest {
         return changed;
     }
 
-    private void damaged(byte[] bytes, String what) throws IOException {
+    private void corrupt(byte[] bytes, String what) throws IOException {
         Files.write(backup, bytes);
-        assertEquals(what, assertThrows(BackupFile.DamagedException.class,
+        assertEquals(what, assertThrows(BackupFile.CorruptionException.class,
                 () -> BackupFile.check(backup)).what());
     }
 

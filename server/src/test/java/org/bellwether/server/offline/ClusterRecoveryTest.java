@@ -12,16 +12,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.api.Address;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.DataFolder;
-import org.bellwether.server.folder.NodeFolder;
-import org.bellwether.server.folder.Tables;
-import org.bellwether.server.folder.TablesOwner;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.DataDirectory;
+import org.bellwether.server.directory.NodeDirectory;
+import org.bellwether.server.directory.Tables;
+import org.bellwether.server.directory.TablesOwner;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +37,7 @@ class ClusterRecoveryTest {
     @BeforeEach
     void foundCluster() throws StartException {
         log = dir.resolve("log");
-        old = dir.resolve(DataFolder.OLD_LOG);
+        old = dir.resolve(DataDirectory.OLD_LOG);
         Bootstrap
                 .createCluster(List.of(new Bootstrap.Founder(dir, "n1", new Address("127.0.0.1", 1),
                         new Address("127.0.0.1", 2))));
@@ -64,10 +64,10 @@ class ClusterRecoveryTest {
             throws StartException, IOException {
         var done = recover();
         assertNotEquals(done.lost(), done.created());
-        assertEquals(done.created(), TablesOwner.read(dir.resolve(Tables.FOLDER)));
+        assertEquals(done.created(), TablesOwner.read(dir.resolve(Tables.DIRECTORY)));
         assertEquals(done.created(), recover().lost());
-        var kept = dir.resolve(DataFolder.OLD_LOG + "-1");
-        try (var first = new FolderDisk(kept); var second = new FolderDisk(old)) {
+        var kept = dir.resolve(DataDirectory.OLD_LOG + "-1");
+        try (var first = new DirectoryDisk(kept); var second = new DirectoryDisk(old)) {
             assertEquals(done.lost(), SegmentedLog.identify(first).cluster());
             assertEquals(done.created(), SegmentedLog.identify(second).cluster());
         }
@@ -92,8 +92,8 @@ class ClusterRecoveryTest {
         Bootstrap.createCluster(List.of(new Bootstrap.Founder(other, "n2",
                 new Address("127.0.0.1", 3), new Address("127.0.0.1", 4))));
         var theirs = ClusterRecovery.recover(other, StorageKind.MEMORY).created();
-        var tables = dir.resolve(Tables.FOLDER);
-        Files.move(other.resolve(Tables.FOLDER), tables);
+        var tables = dir.resolve(Tables.DIRECTORY);
+        Files.move(other.resolve(Tables.DIRECTORY), tables);
         Files.delete(tables.resolve(TablesOwner.NAME));
         assertTrue(refusal().contains("the stored data belongs to cluster " + theirs));
         // As after an interrupted recovery.
@@ -105,8 +105,8 @@ class ClusterRecoveryTest {
     /// written more files by then.
     @Test
     void unsavedTablesKeepTheirKindOfStorage() throws StartException, IOException {
-        var tables = Files.createDirectory(dir.resolve(Tables.FOLDER));
-        try (var disk = new FolderDisk(dir.resolve("log"))) {
+        var tables = Files.createDirectory(dir.resolve(Tables.DIRECTORY));
+        try (var disk = new DirectoryDisk(dir.resolve("log"))) {
             TablesOwner.write(tables, SegmentedLog.identify(disk).cluster());
         }
         ClusterRecovery.recover(dir, null);
@@ -115,14 +115,14 @@ class ClusterRecoveryTest {
 
     @Test
     void aStartReportsAnInterruptedRecovery() throws StartException, IOException {
-        Files.createDirectory(dir.resolve(Tables.FOLDER));
+        Files.createDirectory(dir.resolve(Tables.DIRECTORY));
         Files.move(log, old);
         var config = new ServerConfig(dir, new Address("127.0.0.1", 1),
                 new Address("127.0.0.1", 2), false);
-        var refused = assertThrows(StartException.class, () -> NodeFolder.open(config));
+        var refused = assertThrows(StartException.class, () -> NodeDirectory.open(config));
         assertTrue(String.valueOf(refused.getMessage()).contains("run `bell recover` again"));
         recover();
-        NodeFolder.open(config.withStorage(StorageKind.MEMORY)).close();
+        NodeDirectory.open(config.withStorage(StorageKind.MEMORY)).close();
     }
 
     @Test
@@ -143,7 +143,7 @@ class ClusterRecoveryTest {
     @Test
     void aRecoveryKilledWhileItCreatedTheLogCanBeRepeated() throws StartException, IOException {
         var first = recover();
-        // The folder is created first, then the file of the first segment.
+        // The directory is created first, then the file of the first segment.
         keepInLog(List.of("lock"));
         Files.write(log.resolve("new-log"), new byte[512]);
         assertEquals(first, recover());
@@ -151,7 +151,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void aFolderWithAnIncompleteLogIsNoNode() throws IOException {
+    void aDirectoryWithAnIncompleteLogIsNoNode() throws IOException {
         keepInLog(List.of());
         assertTrue(refusal().contains("there is no node in"));
         assertFalse(Files.exists(old));

@@ -7,8 +7,8 @@ import org.bellwether.raft.Membership;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.DataFolder;
-import org.bellwether.server.folder.Tables;
+import org.bellwether.server.directory.DataDirectory;
+import org.bellwether.server.directory.Tables;
 import org.bellwether.transport.SnapshotHead;
 
 /// Backs up, restores and opens stopped nodes, without reports of progress.
@@ -16,7 +16,7 @@ public final class OfflineTools {
     private OfflineTools() {}
 
     public static void backUp(Path dir, Path file) throws StartException {
-        FolderBackup.write(dir, file, _ -> {});
+        DirectoryBackup.write(dir, file, _ -> {});
     }
 
     /// Creates the node `n1` of a new cluster that keeps three voters.
@@ -38,8 +38,8 @@ public final class OfflineTools {
 
     /// @param defaultKind storage for a node that has saved no tables yet
     public static StoppedNode open(Path dir, StorageKind defaultKind) throws StartException {
-        return StoppedNode.open(dir, dir.resolve(DataFolder.LOG), _ -> {
-            var kind = Tables.kindOf(dir.resolve(Tables.FOLDER));
+        return StoppedNode.open(dir, dir.resolve(DataDirectory.LOG), _ -> {
+            var kind = Tables.kindOf(dir.resolve(Tables.DIRECTORY));
             return Tables.open(dir, kind == null ? defaultKind : kind);
         });
     }

@@ -37,7 +37,7 @@ final class LogRecorder {
     private boolean isResp3;
     private byte[] reply = {};
 
-    /// @param args the name of the commit, the folder of the scripts, and that of the recordings
+    /// @param args the name of the commit, the directory of the scripts, and that of the recordings
     static void main(String[] args) throws IOException {
         var recorder = new LogRecorder();
         try (var files = Files.list(Path.of(args[1]))) {
@@ -112,8 +112,8 @@ final class LogRecorder {
                 append(line, Payload.expiredKeys(new Stamp(elapsedMillis, 0), List.of()));
             case "damage" -> {
                 var payload = ScriptWords.bytes(withValues(words[1])).array();
-                for (var damaged : variants.ofPayload(payload))
-                    appendCommands("RESTORE damaged 0 " + damaged + " REPLACE");
+                for (var corrupt : variants.ofPayload(payload))
+                    appendCommands("RESTORE damaged 0 " + corrupt + " REPLACE");
             }
             default -> appendCommands(line);
         }

@@ -22,7 +22,7 @@ class RecordedMutationsTest {
     private final RecordingLeader leader = new RecordingLeader();
     private int comparedOutcomes;
 
-    /// @param args the name of the commit, and the folder of the recordings
+    /// @param args the name of the commit, and the directory of the recordings
     static void main(String[] args) throws IOException {
         var test = new RecordedMutationsTest();
         test.playAll();

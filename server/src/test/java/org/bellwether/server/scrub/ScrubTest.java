@@ -19,7 +19,7 @@ import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Tables;
+import org.bellwether.server.directory.Tables;
 import org.bellwether.storage.TableChecksum;
 import org.bellwether.testing.Await;
 import org.bellwether.testing.TestHttp;
@@ -101,7 +101,7 @@ class ScrubTest {
     }
 
     private Path fileWithValue(int node, String name) throws IOException {
-        try (var files = Files.walk(nodes.folder(node))) {
+        try (var files = Files.walk(nodes.directory(node))) {
             for (var file : files.filter(each -> each.getFileName().toString().matches(name))
                     .toList()) {
                 if (offsetOfValue(file) >= 0) return file;
@@ -166,7 +166,7 @@ class ScrubTest {
     @Test
     void fileThatCannotBeRepairedIsReported_untilItIsBack() throws Exception {
         try (var server = LocalServers.startSingle(scrubbing(1))) {
-            var ballot = nodes.folder(1).resolve("log/ballot");
+            var ballot = nodes.directory(1).resolve("log/ballot");
             var moved = Files.move(ballot, dir.resolve("ballot"));
             Await.until("the finding", () -> metric(server, CORRUPT) == 1);
             awaitPass(server);
@@ -236,7 +236,7 @@ class ScrubTest {
         first.getFirst().close();
         corruptBlockOfStoppedNode(1);
         first.getLast().close();
-        Files.delete(nodes.folder(2).resolve("tables/active"));
+        Files.delete(nodes.directory(2).resolve("tables/active"));
 
         var peer = nodes.startCluster(2, nodes::config).getFirst();
 
@@ -249,7 +249,7 @@ class ScrubTest {
         try (var server = LocalServers.startSingle(nodes.config(1))) {
             put(server, "k", VALUE);
         }
-        try (var tables = Tables.open(nodes.folder(1), StorageKind.ROCKSDB)) {
+        try (var tables = Tables.open(nodes.directory(1), StorageKind.ROCKSDB)) {
             var storage = tables.storage();
             var metadata = storage.metadata();
             storage.rebase(metadata.withChecksum(new TableChecksum(metadata.keys(), 1)),
@@ -283,7 +283,7 @@ class ScrubTest {
     void oldPassIsOverdue_unlessTheScrubIsOff() throws Exception {
         LocalServers.startSingle(nodes.config(1)).close();
         long old = Instant.now().minus(Duration.ofDays(15)).toEpochMilli();
-        new ScrubRecord(old, old, 0, 0, 0).write(nodes.folder(1));
+        new ScrubRecord(old, old, 0, 0, 0).write(nodes.directory(1));
         try (var server = LocalServers.startSingle(nodes.config(1))) {
             assertEquals(1, metric(server, "bellwether_scrub_overdue"));
             assertTrue(get(server, "/v1/cluster").contains("n1: its scrub is overdue"));

@@ -16,9 +16,9 @@ import org.bellwether.api.Result;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.raft.Lineage;
 import org.bellwether.server.config.PublicAddresses;
-import org.bellwether.server.folder.AddressChange;
-import org.bellwether.server.folder.DamagedFolder;
-import org.bellwether.server.folder.FolderCluster;
+import org.bellwether.server.directory.AddressChange;
+import org.bellwether.server.directory.CorruptDirectory;
+import org.bellwether.server.directory.DirectoryCluster;
 import org.bellwether.server.transport.Claim;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -143,12 +143,12 @@ class StartDecisionTest {
         };
     }
 
-    private static FolderCluster cluster(@Nullable AddressChange change, List<Member> peers) {
-        return new FolderCluster(OWN, peers.isEmpty(), false, change, SELF, peers, List.of());
+    private static DirectoryCluster cluster(@Nullable AddressChange change, List<Member> peers) {
+        return new DirectoryCluster(OWN, peers.isEmpty(), false, change, SELF, peers, List.of());
     }
 
     private static Directory.Corrupt corrupt(@Nullable NodeId id, Member at) {
-        return new Directory.Corrupt(new DamagedFolder(DIR, "corrupt"), OWN, id,
+        return new Directory.Corrupt(new CorruptDirectory(DIR, "corrupt"), OWN, id,
                 new PublicAddresses(at.http(), at.peer(), RespAddresses.NONE), false);
     }
 

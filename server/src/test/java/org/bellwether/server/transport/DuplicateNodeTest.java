@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Two processes run as the same node, because the folder of one is a copy.
+/// Two processes run as the same node, because the directory of one is a copy.
 @Tag("integration")
 class DuplicateNodeTest {
     private static final EventLoops loops = EventLoops.open("peers", 3);

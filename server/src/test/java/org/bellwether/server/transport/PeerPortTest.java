@@ -152,7 +152,7 @@ class PeerPortTest {
     }
 
     @Test
-    void aDamagedHelloIsRefused() throws IOException {
+    void aCorruptHelloIsRefused() throws IOException {
         try (var node = new TestNode(loops, 1)) {
             node.connect(node.member(), member(2));
             byte[] hello = hello(2, 1).encode();

@@ -234,7 +234,7 @@ class PeerTlsTest {
     }
 
     @Test
-    void copyOfAFolderIsFoundThroughTls() throws IOException {
+    void copyOfADirectoryIsFoundThroughTls() throws IOException {
         try (var running = node(1, OURS)) {
             running.connect(running);
             var copy = new NodeTls(running.id, List.of("localhost"));

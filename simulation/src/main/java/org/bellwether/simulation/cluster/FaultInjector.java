@@ -41,7 +41,7 @@ public final class FaultInjector {
     private boolean quickRestart;
     private boolean corrupted;
     private final Invariants invariants;
-    private final DiskDamage damage;
+    private final DiskCorruption corruption;
     private final Set<SimulatedNode> joining = new LinkedHashSet<>();
     /// Nodes that stay down until their disk was replaced.
     private final Set<SimulatedNode> heldDown = new LinkedHashSet<>();
@@ -56,7 +56,7 @@ public final class FaultInjector {
                 4), //
         REMOVE(3), VOTERS(4), CORRUPT_TABLES(3), SET_WALL_CLOCK(3), WIPE(4), RESTORE_DISKS(4), //
         CONGEST_TABLES(4), SLOW_COMMITS(4), SLOW_PROCESSOR(3), REPORT_LATE(3), //
-        SLOW_LINKS(4), BREAK_LINK(3), BAD_BLOCK(4), DAMAGE_TABLE_FILE(4), DAMAGE_LOG(3);
+        SLOW_LINKS(4), BREAK_LINK(3), BAD_BLOCK(4), CORRUPT_TABLE_FILE(4), CORRUPT_LOG(3);
 
         private final int weight;
 
@@ -67,7 +67,7 @@ public final class FaultInjector {
 
     public FaultInjector(World world, Chance chance, SimulatedNetwork network,
             List<SimulatedNode> nodes,
-            Invariants invariants, DiskDamage damage, long meanNanosBetween) {
+            Invariants invariants, DiskCorruption corruption, long meanNanosBetween) {
         invariants.watch(this::voted, this::elected);
         invariants.watchTruncations(this::truncates);
         this.world = world;
@@ -76,7 +76,7 @@ public final class FaultInjector {
         this.network = network;
         this.nodes = nodes;
         this.meanNanosBetween = meanNanosBetween;
-        this.damage = damage;
+        this.corruption = corruption;
         // Each run uses a random part of the faults; otherwise the harshest ones would hide the
         // effects of the others.
         for (var fault : Fault.values()) {
@@ -90,7 +90,7 @@ public final class FaultInjector {
     /// Leaves out the faults that could make a wrong minority of clocks a majority.
     public void keepVotersAndClocks() {
         enabledFaults.removeAll(EnumSet.of(Fault.JUMP_CLOCK, Fault.SET_WALL_CLOCK, Fault.REMOVE,
-                Fault.VOTERS, Fault.WIPE, Fault.DAMAGE_LOG));
+                Fault.VOTERS, Fault.WIPE, Fault.CORRUPT_LOG));
         enabledFaults.addAll(Collections.nCopies(Fault.KILL.weight, Fault.ALL_DOWN));
     }
 
@@ -113,7 +113,7 @@ public final class FaultInjector {
         });
     }
 
-    /// A copy of the data folder is most valuable just before a truncation: its log ends with
+    /// A copy of the data directory is most valuable just before a truncation: its log ends with
     /// entries that no majority ever had.
     private void truncates(int node) {
         if (!started || over) return;
@@ -228,8 +228,9 @@ public final class FaultInjector {
                 change(new Command.SetLeaseReads(chance.percent(70)));
             }
             case CORRUPT_TABLES -> corrupt(victim);
-            case BAD_BLOCK, DAMAGE_TABLE_FILE -> damageTables(victim, fault == Fault.BAD_BLOCK);
-            case WIPE, DAMAGE_LOG -> wipe(victim, fault == Fault.DAMAGE_LOG);
+            case BAD_BLOCK, CORRUPT_TABLE_FILE ->
+                corruptTableFiles(victim, fault == Fault.BAD_BLOCK);
+            case WIPE, CORRUPT_LOG -> wipe(victim, fault == Fault.CORRUPT_LOG);
             case RESTORE_DISKS -> {
                 var copy = victim.copyDisks();
                 if (copy != null) restoreSoon(victim, copy, RESTORE_TRIES);
@@ -269,34 +270,36 @@ public final class FaultInjector {
         if (other != victim && chance.percent(50)) partition(Fault.ISOLATE, other.index());
     }
 
-    /// Sometimes a second node is damaged at the same time, or the repair is disturbed.
-    private void damageTables(SimulatedNode victim, boolean isBlock) {
+    /// Sometimes a second node is corrupt at the same time, or the repair is disturbed.
+    private void corruptTableFiles(SimulatedNode victim, boolean isBlock) {
         for (var node : chance.percent(30) ? List.of(victim, anyUp()) : List.of(victim)) {
             if (heldDown.contains(node)) continue;
-            boolean isDamaged = isBlock ? damage.damageBlock(node) : damage.damageFile(node);
-            if (isDamaged && chance.percent(30))
-                damage.disturbRepair(node, () -> over || heldDown.contains(node));
+            boolean isCorrupt = isBlock
+                    ? corruption.corruptBlock(node)
+                    : corruption.corruptFile(node);
+            if (isCorrupt && chance.percent(30))
+                corruption.disturbRepair(node, () -> over || heldDown.contains(node));
         }
     }
 
-    /// A machine loses its disk and gets an empty one, or sets a damaged log aside after a start has
+    /// A machine loses its disk and gets an empty one, or sets a corrupt log aside after a start has
     /// refused it. This requires that a majority keeps its
     /// disks, else the cluster is lost. The machine is down for long enough that all nodes know it:
     /// a node that counts as alive could become a voter, or be needed for the removal of another
     /// one.
-    private void wipe(SimulatedNode victim, boolean damagesLog) {
+    private void wipe(SimulatedNode victim, boolean corruptsLog) {
         if (!heldDown.isEmpty() || !canLose(victim)) return;
         heldDown.add(victim);
         victim.crash(chance.percent(50));
-        if (damagesLog) {
-            victim.damageLog();
+        if (corruptsLog) {
+            victim.corruptLog();
             victim.start();
         }
         world.after(chance.between(DOWN_BEFORE_WIPE_MIN, 3 * DOWN_BEFORE_WIPE_MIN), () -> {
             if (!heldDown.remove(victim) || victim.isUp()) return;
             var was = victim.id();
             if (was == null || !canLose(victim)) {
-                victim.undoLogDamage();
+                victim.undoLogCorruption();
                 victim.start();
                 return;
             }
@@ -317,13 +320,13 @@ public final class FaultInjector {
         return nodes.stream().anyMatch(node -> node.isMember() && node.decay().isDropped());
     }
 
-    /// Restores an old copy of a data folder, or of a whole machine, as soon as Raft tolerates it;
+    /// Restores an old copy of a data directory, or of a whole machine, as soon as Raft tolerates it;
     /// otherwise never.
     private void restoreSoon(SimulatedNode victim, SimulatedNode.Copy copy, int triesLeft) {
         world.after(chance.between(50 * World.MILLI, 600 * World.MILLI), () -> {
             if (over || triesLeft == 0 || !copy.node().equals(victim.id())) return;
             if (!victim.isReady() || !victim.isMember() || heldDown.contains(victim)
-                    || victim.decay().isDamaged() || hasDroppedTables()
+                    || victim.decay().isCorrupt() || hasDroppedTables()
                     || !invariants.canRestore(victim.index(), copy.known())) {
                 restoreSoon(victim, copy, triesLeft - 1);
                 return;
@@ -504,7 +507,7 @@ public final class FaultInjector {
         network.stopFaults();
         for (var node : nodes) {
             node.disks().heal();
-            node.undoLogDamage();
+            node.undoLogCorruption();
             if (!node.isUp())
                 world.after(chance.between(World.MILLI, 50 * World.MILLI), node::start);
         }

@@ -16,7 +16,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Placement;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.Result;
-import org.bellwether.log.DamagedLogException;
+import org.bellwether.log.CorruptLogException;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -42,9 +42,9 @@ import org.bellwether.simulation.world.SimulatedLoop;
 import org.bellwether.simulation.world.TableDecay;
 import org.bellwether.simulation.world.World;
 import org.bellwether.storage.MemoryStorage;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.jspecify.annotations.Nullable;
 
 /// A machine with disks and a clock, on which one [SimulatedProcess] after the other starts and ends.
@@ -63,7 +63,7 @@ public final class SimulatedNode {
     private final NodeDisks disks;
     private final SimulatedDisk disk;
     private TableDecay decay;
-    /// The log before it was damaged; null unless a start may refuse it.
+    /// The log before it was corrupted; null unless a start may refuse it.
     private @Nullable Map<String, byte[]> intactLog;
     private final SimulatedLoop.Clock clock;
     private final List<Runnable> onDeath = new ArrayList<>();
@@ -191,17 +191,17 @@ public final class SimulatedNode {
         return decay;
     }
 
-    /// Cuts the power, and damages the log.
-    public void damageLog() {
+    /// Cuts the power, and corrupts the log.
+    public void corruptLog() {
         crash(true);
         disks.losePower();
-        environment.world().counts().count(FaultCounts.Kind.DAMAGED_LOGS);
+        environment.world().counts().count(FaultCounts.Kind.CORRUPT_LOGS);
         intactLog = disk.copy();
-        LogDecay.damage(disk, chance);
+        LogDecay.corrupt(disk, chance);
     }
 
-    /// Puts the files of a log back that no process has used since its damage.
-    public void undoLogDamage() {
+    /// Puts the files of a log back that no process has used since its corruption.
+    public void undoLogCorruption() {
         if (intactLog == null) return;
         crash(true);
         disk.restore(intactLog);
@@ -232,10 +232,10 @@ public final class SimulatedNode {
         environment.invariants().wiped(index);
     }
 
-    /// Returns null if the machine is not a member, or has damaged files.
+    /// Returns null if the machine is not a member, or has corrupt files.
     public @Nullable Copy copyDisks() {
         var id = id();
-        if (id == null || !isMember() || intactLog != null || decay.isDamaged()
+        if (id == null || !isMember() || intactLog != null || decay.isCorrupt()
                 || decay.isDropped())
             return null;
         return new Copy(id, disks.log().copy(), disks.tables().copy(),
@@ -346,19 +346,19 @@ public final class SimulatedNode {
 
     /// Decides like the server of a node with peers.
     private MemoryStorage loadTables() {
-        var damage = decay.note();
+        var corruption = decay.note();
         try {
-            if (damage == null || damage.allowsServing()) {
+            if (corruption == null || corruption.allowsServing()) {
                 var tables = new MemoryStorage(disks.tables());
                 if (tables.appliedIndex() > 0 || !decay.isDropped()) return tables;
-                damage = DropMark.DAMAGE;
+                corruption = DropMark.CORRUPTION;
             }
-        } catch (StorageDamagedException unreadable) {
-            if (!decay.isDamaged()) throw unreadable;
-            damage = TableDamage.unusable(unreadable);
+        } catch (CorruptStorageException unreadable) {
+            if (!decay.isCorrupt()) throw unreadable;
+            corruption = TableCorruption.unusable(unreadable);
         }
         environment.world().counts().count(FaultCounts.Kind.PLACEHOLDERS);
-        return MemoryStorage.placeholder(disks.tables(), Limits.HEAP_BYTES_MIN, damage);
+        return MemoryStorage.placeholder(disks.tables(), Limits.HEAP_BYTES_MIN, corruption);
     }
 
     private void afterTurn() {
@@ -372,7 +372,7 @@ public final class SimulatedNode {
         }
     }
 
-    /// The node stopped itself. This is allowed after a disk failure, or on damaged files.
+    /// The node stopped itself. This is allowed after a disk failure, or on corrupt files.
     private void halted(Throwable why) {
         var world = environment.world();
         world.note(index, "halts", why, 0);
@@ -389,8 +389,8 @@ public final class SimulatedNode {
                 && Arrays.stream(why.getStackTrace()).map(StackTraceElement::getMethodName)
                         .anyMatch(Set.of("restart", "open")::contains);
         boolean isExcused = disks.haveFailed() || noRoom
-                || why instanceof StorageDamagedException && decay.isDamaged()
-                || why instanceof DamagedLogException && intactLog != null;
+                || why instanceof CorruptStorageException && decay.isCorrupt()
+                || why instanceof CorruptLogException && intactLog != null;
         if (!isExcused || why instanceof BrokenInvariantException)
             world.violated("n" + (index + 1) + " stopped without a reason: "
                     + FailureText.describe(why));

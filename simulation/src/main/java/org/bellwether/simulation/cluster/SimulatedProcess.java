@@ -139,8 +139,8 @@ final class SimulatedProcess {
         var counted = countedAs(event);
         if (counted != null) environment.world().counts().count(counted);
         boolean suspectsItself = event.kind() == Kind.STATE_DIVERGED && id.equals(event.node());
-        if (suspectsItself && node.tableDamage() != null)
-            environment.invariants().findsDamage(index);
+        if (suspectsItself && node.tableCorruption() != null)
+            environment.invariants().findsCorruption(index);
         else if (suspectsItself) environment.invariants().suspectsItself(index);
         if (suspectsItself || event.kind() == Kind.SNAPSHOT_INSTALLED) tableReplacements++;
     }

@@ -137,7 +137,7 @@ public final class CollectionHistory {
             if (first == 'e') {
                 int name = Integer.parseInt(line.substring(line.lastIndexOf('e') + 1));
                 if (!line.equals(size.element(name)))
-                    throw new IllegalArgumentException("element " + name + " is damaged");
+                    throw new IllegalArgumentException("element " + name + " is corrupt");
                 numbers.add(name);
                 if (id != 0) noteId(name, id);
             } else if (Character.isDigit(first) && dash > 0) {
@@ -146,7 +146,7 @@ public final class CollectionHistory {
             } else if (first == ':' || Character.isDigit(first)) {
                 numbers.add(Integer.parseInt(line.substring(first == ':' ? 1 : 0)));
             } else if (kind == CollectionKind.STRING && first != '$' && first != '+') {
-                throw new IllegalArgumentException("the string is damaged");
+                throw new IllegalArgumentException("the string is corrupt");
             }
         }
         if (kind == CollectionKind.STREAM && request.action() == Action.ADD)

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// This class keeps the one true history: the committed log, as the first node to commit each
 /// position had it. All nodes are compared with it.
 public final class Invariants {
-    /// Damage that is younger may have followed the permit for a drop.
+    /// Corruption that is younger may have followed the permit for a drop.
     private static final long PERMIT_AGE_MAX = 3 * World.SECOND;
 
     private final World world;
@@ -275,7 +275,7 @@ public final class Invariants {
 
     /// Called with the tables on disk, before the node opens its log.
     public void tablesFound(int node, Storage found) {
-        if (!nodes[node].knowsDamage) nodes[node].damagedNanos = world.now();
+        if (!nodes[node].knowsCorruption) nodes[node].corruptNanos = world.now();
         tables.found(name(node), nodes[node], found);
     }
 
@@ -297,27 +297,27 @@ public final class Invariants {
         tables.suspectsItself(name(node), nodes[node]);
     }
 
-    /// The node reports that its tables are damaged, so it may replace them by older ones.
-    public void findsDamage(int node) {
-        if (!nodes[node].knowsDamage) nodes[node].damagedNanos = world.now();
-        nodes[node].knowsDamage = true;
+    /// The node reports that its tables are corrupt, so it may replace them by older ones.
+    public void findsCorruption(int node) {
+        if (!nodes[node].knowsCorruption) nodes[node].corruptNanos = world.now();
+        nodes[node].knowsCorruption = true;
     }
 
     /// The node has replaced its tables by a placeholder, to make room for a snapshot.
     void dropped(int node) {
         var watched = nodes[node];
         require(Arrays.stream(nodes).anyMatch(other -> other != watched && other.membership != null
-                && (!other.knowsDamage || world.now() - other.damagedNanos < PERMIT_AGE_MAX)),
+                && (!other.knowsCorruption || world.now() - other.corruptNanos < PERMIT_AGE_MAX)),
                 () -> name(node) + " drops its tables, but no other node has intact ones");
-        findsDamage(node);
+        findsCorruption(node);
         watched.corrupted = false;
         watched.applied = 0;
     }
 
     /// Whether this node stays a member, has correct tables, and can catch up from the logs of
     /// those nodes, which have no snapshot for it.
-    public boolean canSupplyTables(int node, List<Integer> damaged) {
-        long base = damaged.stream().mapToLong(other -> nodes[other].base).max().orElse(0);
+    public boolean canSupplyTables(int node, List<Integer> corrupt) {
+        long base = corrupt.stream().mapToLong(other -> nodes[other].base).max().orElse(0);
         return !nodes[node].corrupted
                 && (base == 0 || nodes[node].hasSynced(committed.get((int) base).position()))
                 && memberships.current(List.of(nodes)).stream()

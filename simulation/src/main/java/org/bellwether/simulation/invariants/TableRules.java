@@ -67,7 +67,7 @@ public final class TableRules {
                 () -> name + " finds a row that no command has written");
         watched.corrupted = wrong;
         watched.suspected = false;
-        watched.knowsDamage = found.damageAtStart() != null;
+        watched.knowsCorruption = found.corruptionAtStart() != null;
         checkMajority();
         check(name, found, "found");
     }
@@ -110,11 +110,12 @@ public final class TableRules {
         watched.corrupted = wrong;
         watched.wasCorrupted |= wrong;
         long had = Math.max(watched.applied, watched.delivered);
-        violations.require(watched.suspected || watched.knowsDamage || storage.appliedIndex() > had,
+        violations.require(
+                watched.suspected || watched.knowsCorruption || storage.appliedIndex() > had,
                 () -> "%s went back from %d to a snapshot of %d".formatted(name, had,
                         storage.appliedIndex()));
         watched.suspected = false;
-        watched.knowsDamage = false;
+        watched.knowsCorruption = false;
         watched.applied = storage.appliedIndex();
         watched.appliedWithoutLog = storage.appliedIndex();
         checkMajority();

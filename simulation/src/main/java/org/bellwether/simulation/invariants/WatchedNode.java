@@ -12,8 +12,8 @@ import org.bellwether.raft.Membership;
 import org.bellwether.raft.Position;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one node as the [Invariants] know it. It belongs to the data folder, so it survives
-/// restarts of the process. A machine that returns with an empty folder is a new node.
+/// The state of one node as the [Invariants] know it. It belongs to the data directory, so it survives
+/// restarts of the process. A machine that returns with an empty directory is a new node.
 public final class WatchedNode {
     /// Whether its tables are wrong.
     boolean corrupted;
@@ -22,10 +22,10 @@ public final class WatchedNode {
     boolean wasCorrupted;
     /// Whether the node knows that its tables are wrong.
     boolean suspected;
-    /// Whether the process knows that its tables are damaged.
-    boolean knowsDamage;
+    /// Whether the process knows that its tables are corrupt.
+    boolean knowsCorruption;
     /// Since when the process has known that, or has had no tables.
-    long damagedNanos;
+    long corruptNanos;
     /// The term of each entry in its log as written, from index 1.
     Terms written = new Terms();
     /// The entries that are known to survive a power failure.
@@ -67,7 +67,7 @@ public final class WatchedNode {
         synced.add(0);
     }
 
-    /// Returns the state of a copy of the data folder, which no process has opened yet.
+    /// Returns the state of a copy of the data directory, which no process has opened yet.
     WatchedNode copy() {
         var copy = new WatchedNode();
         copy.corrupted = corrupted;

@@ -3,7 +3,7 @@ package org.bellwether.simulation.world;
 import java.util.Arrays;
 import java.util.Objects;
 
-/// Damages a stopped node's log in a way that no crash could, so that its next start must refuse it.
+/// Corrupts a stopped node's log in a way that no crash could, so that its next start must refuse it.
 public final class LogDecay {
     private static final String BALLOT = "ballot";
     /// The distance between the two copies of the ballot.
@@ -13,11 +13,11 @@ public final class LogDecay {
 
     private LogDecay() {}
 
-    public static void damage(SimulatedDisk disk, Chance chance) {
+    public static void corrupt(SimulatedDisk disk, Chance chance) {
         var files = disk.copy();
         var segments = files.keySet().stream().filter(name -> name.matches("log-\\d+.*")).sorted()
                 .toList();
-        // Damage to a segment is harmless if an unfinished truncation or restart deletes it anyway.
+        // Corruption to a segment is harmless if an unfinished truncation or restart deletes it anyway.
         var name = chance.percent(30) || segments.isEmpty() ? BALLOT : segments.getLast();
         var bytes = Objects.requireNonNull(files.get(name));
         switch (chance.below(3)) {

@@ -2,7 +2,7 @@ package org.bellwether.simulation.world;
 
 import java.util.List;
 
-/// The two folders of one machine: the log and the tables.
+/// The two directories of one machine: the log and the tables.
 public record NodeDisks(SimulatedDisk log, SimulatedDisk tables) {
     public List<SimulatedDisk> both() {
         return List.of(log, tables);

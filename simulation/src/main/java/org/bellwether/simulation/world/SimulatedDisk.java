@@ -10,8 +10,8 @@ import java.util.Map;
 import org.bellwether.disk.Disk;
 import org.jspecify.annotations.Nullable;
 
-/// A folder as a program sees it, together with the state that would survive a power failure. A
-/// sync of a file makes its bytes durable, and a sync of the folder its names. Everything else is
+/// A directory as a program sees it, together with the state that would survive a power failure. A
+/// sync of a file makes its bytes durable, and a sync of the directory its names. Everything else is
 /// kept, lost or torn sector by sector, in any order.
 public final class SimulatedDisk implements Disk {
     private static final int SECTOR = 512;
@@ -263,7 +263,7 @@ public final class SimulatedDisk implements Disk {
         world.note(node, what, null, 0);
     }
 
-    // The folder.
+    // The directory.
 
     @Override
     public List<String> names() {

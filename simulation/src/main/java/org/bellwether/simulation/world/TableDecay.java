@@ -9,26 +9,26 @@ import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.ForwardingStorage;
 import org.bellwether.storage.Restore;
 import org.bellwether.storage.Storage;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
-/// The damage of one machine's tables. It outlives the processes, until new tables are durable.
+/// The corruption of one machine's tables. It outlives the processes, until new tables are durable.
 ///
 /// The saved file is really changed, so the next start cannot load it. A *bad block* imitates
-/// RocksDB, which finds damage only when it reads it: some rows cannot be read, and no scan of all
+/// RocksDB, which finds corruption only when it reads it: some rows cannot be read, and no scan of all
 /// rows reaches its end.
 public final class TableDecay {
     private static final String FILE = "tables";
 
     private final SimulatedDisk disk;
     private byte @Nullable [] intactFile;
-    private byte @Nullable [] damagedFile;
+    private byte @Nullable [] corruptFile;
     /// The rows in the bad block; null if there is none.
     private @Nullable Predicate<Bytes> badBlock;
-    private @Nullable TableDamage note;
+    private @Nullable TableCorruption note;
     /// Whether the running process reads the tables with the bad block.
     private boolean isInUse;
     private boolean isDropped;
@@ -37,9 +37,9 @@ public final class TableDecay {
         this.disk = disk;
     }
 
-    public boolean isDamaged() {
+    public boolean isCorrupt() {
         return badBlock != null
-                || damagedFile != null && Arrays.equals(damagedFile, disk.copy().get(FILE));
+                || corruptFile != null && Arrays.equals(corruptFile, disk.copy().get(FILE));
     }
 
     /// Whether the node has given its tables up for lack of space, and has saved no new ones.
@@ -48,40 +48,40 @@ public final class TableDecay {
     }
 
     /// Returns what a process has noted for the next start, or null.
-    public @Nullable TableDamage note() {
+    public @Nullable TableCorruption note() {
         return note;
     }
 
     /// Flips a bit of the saved file, or shortens it. No process may run.
     ///
     /// @return false if there is no such file
-    public boolean damageFile(Chance chance) {
+    public boolean corruptFile(Chance chance) {
         var files = disk.copy();
         var intact = files.get(FILE);
         if (intact == null) return false;
-        // Another format version would be no damage.
+        // Another format version would be no corruption.
         int at = chance.between(2 * Integer.BYTES, intact.length - 1);
-        var damaged = Arrays.copyOf(intact, chance.percent(30) ? at : intact.length);
-        if (at < damaged.length) damaged[at] ^= (byte) (1 << chance.below(Byte.SIZE));
-        if (!Arrays.equals(intact, damagedFile)) intactFile = intact;
-        damagedFile = damaged;
-        files.put(FILE, damaged);
+        var corrupt = Arrays.copyOf(intact, chance.percent(30) ? at : intact.length);
+        if (at < corrupt.length) corrupt[at] ^= (byte) (1 << chance.below(Byte.SIZE));
+        if (!Arrays.equals(intact, corruptFile)) intactFile = intact;
+        corruptFile = corrupt;
+        files.put(FILE, corrupt);
         disk.restore(files);
         return true;
     }
 
     /// In half of the cases, the block has no row that a client or an entry needs.
-    public void damageBlock(Chance chance) {
+    public void corruptBlock(Chance chance) {
         int share = chance.between(2, 32);
         int place = chance.percent(50) ? -1 : chance.below(share);
         badBlock = key -> Math.floorMod(key.hashCode(), share) == place;
         isInUse = true;
     }
 
-    /// Removes the damage, as an operator who puts the files back. No process may run.
+    /// Removes the corruption, as an operator who puts the files back. No process may run.
     public void undo() {
         forgetBlock();
-        if (intactFile == null || !isDamaged()) return;
+        if (intactFile == null || !isCorrupt()) return;
         var files = disk.copy();
         files.put(FILE, intactFile);
         disk.restore(files);
@@ -94,13 +94,13 @@ public final class TableDecay {
 
     /// Returns the tables as a new process sees them.
     public Storage around(Storage real) {
-        isInUse = real.damageAtStart() == null;
+        isInUse = real.corruptionAtStart() == null;
         isDropped &= real.appliedIndex() == 0;
         return new DecayingStorage(real);
     }
 
-    private static StorageDamagedException unreadable() {
-        return new StorageDamagedException("simulated: a block fails its checksum");
+    private static CorruptStorageException unreadable() {
+        return new CorruptStorageException("simulated: a block fails its checksum");
     }
 
     private final class DecayingStorage extends ForwardingStorage {
@@ -120,13 +120,13 @@ public final class TableDecay {
         }
 
         @Override
-        public @Nullable TableDamage damageAtStart() {
-            return real.damageAtStart() == null ? note : real.damageAtStart();
+        public @Nullable TableCorruption corruptionAtStart() {
+            return real.corruptionAtStart() == null ? note : real.corruptionAtStart();
         }
 
         @Override
-        public void noteDamage(TableDamage damage) {
-            if (blockInUse() != null && damage.isWorseThan(note)) note = damage;
+        public void noteCorruption(TableCorruption corruption) {
+            if (blockInUse() != null && corruption.isWorseThan(note)) note = corruption;
         }
 
         @Override
@@ -169,7 +169,7 @@ public final class TableDecay {
             this.block = block;
         }
 
-        /// As with RocksDB, a view of replaced tables reports no damage of the present ones.
+        /// As with RocksDB, a view of replaced tables reports no corruption of the present ones.
         private StorageException failure() {
             return isInUse && block.equals(badBlock)
                     ? unreadable()

@@ -5,15 +5,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.bellwether.cli.client.ExportFile;
-import org.bellwether.cli.options.DataFolders;
+import org.bellwether.cli.options.DataDirectories;
 import org.bellwether.cli.options.ImageVolumes;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.redis.rdb.RdbFormatException;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.FolderOwner;
-import org.bellwether.server.offline.FolderCheck;
+import org.bellwether.server.directory.DirectoryOwner;
+import org.bellwether.server.offline.DirectoryCheck;
 import org.bellwether.server.offline.PartialBackup;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,7 +35,7 @@ public final class BackToRedisCommand implements Callable<Integer> {
     public Integer call() throws StartException {
         var format = server == null ? null : ExportFile.formatFor(server);
         var dir = redisDir();
-        try (var _ = FolderOwner.keep(dir.resolve(ImageVolumes.NODE))) {
+        try (var _ = DirectoryOwner.keep(dir.resolve(ImageVolumes.NODE))) {
             new RedisHandover(dir).run(format);
             return Exit.OK;
         } catch (StartException refused) {
@@ -53,8 +53,8 @@ public final class BackToRedisCommand implements Callable<Integer> {
     }
 
     private Path redisDir() {
-        var given = named == null && System.getenv(DataFolders.VARIABLE) != null
-                ? DataFolders.ofNode(System.getenv())
+        var given = named == null && System.getenv(DataDirectories.VARIABLE) != null
+                ? DataDirectories.ofNode(System.getenv())
                 : named;
         var dir = (given == null ? Path.of("") : given).toAbsolutePath().normalize();
         if (!StartRecord.hasNode(dir) && dir.endsWith(ImageVolumes.NODE))
@@ -76,7 +76,7 @@ public final class BackToRedisCommand implements Callable<Integer> {
     /// Returns sentences to append to a message; none if the node's data is intact.
     private static String corruptionIn(Path nodeDir) {
         try {
-            return FolderCheck.run(nodeDir).findings().stream()
+            return DirectoryCheck.run(nodeDir).findings().stream()
                     .filter(finding -> finding.startsWith("tables/") || finding.startsWith("log/"))
                     .findFirst()
                     .map(finding -> ". The node's data is corrupt: " + finding + ". "

@@ -20,8 +20,8 @@ import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.NodeFolder;
-import org.bellwether.server.folder.Tables;
+import org.bellwether.server.directory.NodeDirectory;
+import org.bellwether.server.directory.Tables;
 
 /// Exports all that a stopped node would serve after a restart.
 ///
@@ -51,7 +51,7 @@ final class FinalExport {
     }
 
     private static StorageKind storageOf(Path nodeDir) throws IOException {
-        var tables = nodeDir.resolve(Tables.FOLDER);
+        var tables = nodeDir.resolve(Tables.DIRECTORY);
         var kind = Tables.kindOf(tables);
         if (kind != null) return kind;
         // RocksDB writes its files at once, but the other engine only when it saves.
@@ -59,9 +59,9 @@ final class FinalExport {
     }
 
     private static Member requireOnlyVoter(ServerConfig config) throws StartException {
-        try (var folder = NodeFolder.open(config)) {
-            var self = folder.listed();
-            var others = folder.joinRecord().contacts().stream()
+        try (var directory = NodeDirectory.open(config)) {
+            var self = directory.listed();
+            var others = directory.joinRecord().contacts().stream()
                     .filter(member -> member.voter() && !member.id().equals(self.id()))
                     .map(Member::name).toList();
             if (others.isEmpty()) return self;

@@ -16,7 +16,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.cli.options.DropInOption;
-import org.bellwether.server.folder.AtomicFile;
+import org.bellwether.server.directory.AtomicFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

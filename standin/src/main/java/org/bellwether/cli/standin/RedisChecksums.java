@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.server.folder.AtomicFile;
+import org.bellwether.server.directory.AtomicFile;
 
 /// Identifies Redis's files by their names and contents. A copy of a volume has other times, and
 /// perhaps another path.

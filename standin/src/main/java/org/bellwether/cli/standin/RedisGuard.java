@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import org.bellwether.disk.Folders;
-import org.bellwether.server.folder.AtomicFile;
+import org.bellwether.disk.Directories;
+import org.bellwether.server.directory.AtomicFile;
 
 /// Small files that make Redis exit with advice, where it would otherwise start empty on a node's
 /// volume. They hold no data, so the node treats them as absent.
@@ -54,7 +54,7 @@ final class RedisGuard {
 
     private static @Nullable Path placeDirectory(Path directory, String name) throws IOException {
         if (Files.exists(directory, NOFOLLOW_LINKS) && !isEmptyDirectory(directory)) return null;
-        Folders.create(directory);
+        Directories.create(directory);
         AtomicFile.replace(directory.resolve(name), NOTE);
         return directory.resolve(name);
     }
@@ -65,7 +65,7 @@ final class RedisGuard {
 
     /// Deletes the path if it is a guard.
     static void remove(Path path) throws IOException {
-        if (isOne(path)) Folders.delete(path);
+        if (isOne(path)) Directories.delete(path);
     }
 
     /// Before it exits, Redis 7 moves the guard of the AOF into a directory, and adds a manifest.

@@ -16,14 +16,14 @@ import org.bellwether.cli.client.ExportFile;
 import org.bellwether.cli.options.ImageVolumes;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.disk.FolderDisk;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.DirectoryDisk;
+import org.bellwether.disk.Directories;
 import org.bellwether.redis.dump.RdbFileReader;
 import org.bellwether.redis.dump.RdbFormat;
 import org.bellwether.redis.dump.RdbOmission;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.AtomicFile;
-import org.bellwether.server.folder.DataFolder;
+import org.bellwether.server.directory.AtomicFile;
+import org.bellwether.server.directory.DataDirectory;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a volume back to Redis: the reverse of [RedisVolume].
@@ -67,8 +67,8 @@ final class RedisHandover {
         try (var _ = lockNode()) {
             files = recordedFiles();
             requireUnchanged(files);
-            Folders.delete(staging);
-            Folders.create(staging);
+            Directories.delete(staging);
+            Directories.create(staging);
         }
         try {
             var format = wanted == null ? formatOf(files) : wanted;
@@ -81,13 +81,13 @@ final class RedisHandover {
                 report(files, exported, swap(files));
             }
         } finally {
-            Folders.deleteIfPossible(staging);
+            Directories.deleteIfPossible(staging);
         }
     }
 
-    private FolderDisk lockNode() {
+    private DirectoryDisk lockNode() {
         try {
-            return DataFolder.open(nodeDir);
+            return DataDirectory.open(nodeDir);
         } catch (StartException refused) {
             throw new Failure(Exit.USAGE, refused.getMessage() + ". Nothing was changed. If the"
                     + " node is running, stop it first, as with `docker compose stop`");
@@ -189,7 +189,7 @@ final class RedisHandover {
     private Path swap(RedisFiles files) throws IOException {
         RedisChecksums.storedIn(nodeDir).and(RedisChecksums.of(files.in(staging))).storeIn(nodeDir);
         var aside = dir.resolve(ASIDE + (lastAside() + 1));
-        Folders.create(aside);
+        Directories.create(aside);
         for (var name : List.of(files.appendfilename(), files.appenddirname(),
                 files.dbfilename(), SavedDump.STALE)) {
             if (Files.exists(dir.resolve(name), NOFOLLOW_LINKS))
@@ -210,8 +210,8 @@ final class RedisHandover {
 
     private void move(Path from, Path to) throws IOException {
         renaming.rename(from, to);
-        Folders.sync(to.resolveSibling("."));
-        Folders.sync(from.resolveSibling("."));
+        Directories.sync(to.resolveSibling("."));
+        Directories.sync(from.resolveSibling("."));
     }
 
     private void report(RedisFiles files, ExportFile exported, Path aside) {

@@ -14,11 +14,11 @@ import org.bellwether.archive.exporting.SaveMark;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.files.SavedData;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.DataFolder;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.DataDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,7 +112,7 @@ final class RedisVolume {
     /// The image for `bell serve` keeps its node directly in the volume. [Bootstrap#isNode] would
     /// lock `log`, which here may be anybody's file or directory.
     private void requireNoOtherNode() throws StartException {
-        if (!Files.exists(files.dir().resolve(DataFolder.LOG).resolve("ballot"))) return;
+        if (!Files.exists(files.dir().resolve(DataDirectory.LOG).resolve("ballot"))) return;
         throw new StartException("""
                 %s is the data directory of a node. Start that node with `bell serve`, or move its \
                 files into %s. To start a new node, use another directory"""
@@ -190,9 +190,9 @@ final class RedisVolume {
             }
             checksums.storeIn(staged);
             Files.move(staged, nodeDir, StandardCopyOption.ATOMIC_MOVE);
-            Folders.sync(nodeDir.resolve(".."));
+            Directories.sync(nodeDir.resolve(".."));
         } finally {
-            Folders.deleteIfPossible(staging);
+            Directories.deleteIfPossible(staging);
         }
     }
 
@@ -208,13 +208,13 @@ final class RedisVolume {
 
     private void deleteInterruptedImport() throws IOException, StartException {
         try (var _ = lockStaging()) {
-            Folders.delete(staging);
+            Directories.delete(staging);
         }
     }
 
     /// Closing the result releases the lock.
     private FileChannel lockStaging() throws IOException, StartException {
-        Folders.create(staging);
+        Directories.create(staging);
         var lock = FileChannel.open(staging.resolve("lock"), CREATE, WRITE);
         if (lock.tryLock() != null) return lock;
         lock.close();

@@ -18,7 +18,7 @@ import org.bellwether.archive.exporting.DumpFile;
 import org.bellwether.archive.exporting.SaveMark;
 import org.bellwether.cli.options.ImageVolumes;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.redis.dump.RdbFileWriter;
 import org.bellwether.redis.dump.RdbFormat;
 import org.slf4j.LoggerFactory;
@@ -143,7 +143,7 @@ final class SavedDump implements DumpFile {
                 && (previous == null || !previous.cluster().equals(mark.cluster())))
             keepDump();
         Files.move(temporary, path(), ATOMIC_MOVE);
-        Folders.sync(files.dir());
+        Directories.sync(files.dir());
         disposeOfStale(mark.cluster());
         retireAof();
         // An earlier save that the operator puts back must not be ignored.
@@ -173,7 +173,7 @@ final class SavedDump implements DumpFile {
             Files.deleteIfExists(path());
         }
         readState();
-        Folders.sync(files.dir());
+        Directories.sync(files.dir());
     }
 
     /// Called when the RDB file is newer. The file of another cluster may be the last copy of its data.
@@ -226,7 +226,7 @@ final class SavedDump implements DumpFile {
         } catch (UnsupportedOperationException | FileSystemException noLinks) {
             Files.move(path(), kept, ATOMIC_MOVE);
         }
-        Folders.sync(kept.resolveSibling("."));
+        Directories.sync(kept.resolveSibling("."));
     }
 
     /// The AOF's directory can be a mount point. It then stays, and an import sees that it is older.
@@ -242,8 +242,8 @@ final class SavedDump implements DumpFile {
             } else {
                 Files.move(file, kept, ATOMIC_MOVE);
             }
-            Folders.sync(kept.resolveSibling("."));
-            Folders.sync(files.dir());
+            Directories.sync(kept.resolveSibling("."));
+            Directories.sync(files.dir());
         } catch (IOException failed) {
             LoggerFactory.getLogger("bell").warn("{} is outdated, and cannot be moved aside: {}",
                     file, FailureReason.of(failed));
@@ -254,7 +254,7 @@ final class SavedDump implements DumpFile {
     private Path placeFor(String name) throws IOException {
         for (int number = 1;; number++) {
             var aside = files.dir().resolve(ASIDE + number);
-            Folders.create(aside);
+            Directories.create(aside);
             var place = aside.resolve(name);
             if (!Files.exists(place, NOFOLLOW_LINKS) || (Files.isRegularFile(place)
                     && Files.mismatch(place, files.dir().resolve(name)) < 0))

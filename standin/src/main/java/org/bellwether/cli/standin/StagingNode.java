@@ -1,6 +1,6 @@
 package org.bellwether.cli.standin;
 
-import org.bellwether.server.folder.NodeFolder;
+import org.bellwether.server.directory.NodeDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -26,7 +26,7 @@ import org.bellwether.server.Server;
 import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.AccessFiles;
+import org.bellwether.server.directory.AccessFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,7 +69,7 @@ final class StagingNode {
         var result = new CompletableFuture<T>();
         var config = config(usual, advertised, resp);
         try (reserved;
-                var _ = Server.start(NodeFolder.open(config), config,
+                var _ = Server.start(NodeDirectory.open(config), config,
                         result::completeExceptionally, release)) {
             var node = endpoint(usual.dir(), resp);
             // A task may wait for a halted node without end, so it has a thread of its own.

@@ -24,7 +24,7 @@ import org.bellwether.resp.config.RedisConf;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.Bootstrap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -94,7 +94,7 @@ final class StandInSteps implements StartSteps {
     }
 
     @Override
-    public void prepareFolder(boolean mustJoin, Predicate<ClusterId> isServed, FirstNode first)
+    public void prepareDirectory(boolean mustJoin, Predicate<ClusterId> isServed, FirstNode first)
             throws StartException {
         new RedisVolume(options.files(), options.nodeDir()).prepare(returnsTo(isServed) || mustJoin,
                 first::createIn);

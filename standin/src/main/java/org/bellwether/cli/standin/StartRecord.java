@@ -13,8 +13,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.bellwether.cli.options.ImageVolumes;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.server.folder.AtomicFile;
-import org.bellwether.server.folder.DataFolder;
+import org.bellwether.server.directory.AtomicFile;
+import org.bellwether.server.directory.DataDirectory;
 import org.jspecify.annotations.Nullable;
 
 /// The saved options of `bell redis-server`, for its next start and for `bell back-to-redis`.
@@ -80,7 +80,7 @@ record StartRecord(RedisFiles files, PasswordSource password) {
 
     /// Takes no lock, so it also answers for a running node.
     static boolean hasNode(Path dir) {
-        return Files.exists(dir.resolve(ImageVolumes.NODE).resolve(DataFolder.LOG));
+        return Files.exists(dir.resolve(ImageVolumes.NODE).resolve(DataDirectory.LOG));
     }
 
     /// Only warns of a failure, so that a node restarts on a full disk.

@@ -193,7 +193,7 @@ class LuaBoundsTest {
     }
 
     @Test
-    void damagedSourceEndsWithAResultOrALuaError() {
+    void corruptSourceEndsWithAResultOrALuaError() {
         Random random = LuaTestHost.seededRandom("damaged source");
         List<String> programs = new ArrayList<>(new TextGrammar(random, LuaGrammars.LANGUAGE)
                 .generate(LuaGrammars.PROGRAM, LuaTestHost.PROGRAMS));
@@ -201,7 +201,7 @@ class LuaBoundsTest {
             programs.addAll(new TextGrammar(random, rules).generate(LuaGrammars.CALL_PROGRAM,
                     5 * LuaTestHost.PROGRAMS));
         }
-        runAll(programs.stream().map(source -> LuaGrammars.damage(source, random)).toList());
+        runAll(programs.stream().map(source -> LuaGrammars.corrupt(source, random)).toList());
     }
 
     @Test

@@ -128,7 +128,7 @@ final class LuaGrammars {
     private LuaGrammars() {}
 
     /// Returns the source with a few random insertions and deletions.
-    static String damage(String source, Random random) {
+    static String corrupt(String source, Random random) {
         var text = new StringBuilder(source);
         for (int i = random.nextInt(2); i >= 0; i--) {
             int at = random.nextInt(text.length());

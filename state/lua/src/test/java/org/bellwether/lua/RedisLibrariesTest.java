@@ -18,14 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class RedisLibrariesTest {
     @Test
-    void generatedCallsGiveTheSameResults(@TempDir Path folder) throws Exception {
+    void generatedCallsGiveTheSameResults(@TempDir Path directory) throws Exception {
         assumeTrue(LuaTestHost.isInstalled("redis-server"), "redis-server is not installed");
         List<String> programs = new TextGrammar(LuaTestHost.seededRandom("Redis's libraries"),
                 LuaGrammars.REDIS_CALLS)
                 .generate(LuaGrammars.CALL_PROGRAM, 10 * LuaTestHost.PROGRAMS);
         int port = freePort();
         Process redis = new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--port",
-                Integer.toString(port), "--save", "", "--dir", folder.toString()).start();
+                Integer.toString(port), "--save", "", "--dir", directory.toString()).start();
         try (var log = redis.inputReader(ISO_8859_1)) {
             var version = log.lines().filter(line -> line.contains(" version=")).findFirst();
             assumeTrue(version.orElseThrow().contains("=7.0."), "redis-server is not version 7.0");

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// Compares generated programs with the program `lua5.1`, where it is installed.
 @Tag("integration")
 class ReferenceLuaTest {
-    private static void compare(List<String> programs, Path folder) throws Exception {
+    private static void compare(List<String> programs, Path directory) throws Exception {
         assumeTrue(LuaTestHost.isInstalled("lua5.1"), "lua5.1 is not installed");
-        Path file = Files.writeString(folder.resolve("programs.lua"),
+        Path file = Files.writeString(directory.resolve("programs.lua"),
                 LuaTestHost.batch(programs) + "io.write(results)", ISO_8859_1);
         Process lua = new ProcessBuilder("lua5.1", file.toString()).redirectErrorStream(true)
                 .start();
@@ -29,25 +29,25 @@ class ReferenceLuaTest {
     }
 
     @Test
-    void programsGiveTheSameOutput(@TempDir Path folder) throws Exception {
+    void programsGiveTheSameOutput(@TempDir Path directory) throws Exception {
         var grammar = new TextGrammar(LuaTestHost.seededRandom("programs"), LuaGrammars.LANGUAGE);
-        compare(grammar.generate(LuaGrammars.PROGRAM, LuaTestHost.PROGRAMS), folder);
+        compare(grammar.generate(LuaGrammars.PROGRAM, LuaTestHost.PROGRAMS), directory);
     }
 
     @Test
-    void libraryCallsGiveTheSameResults(@TempDir Path folder) throws Exception {
+    void libraryCallsGiveTheSameResults(@TempDir Path directory) throws Exception {
         var grammar = new TextGrammar(LuaTestHost.seededRandom("library calls"),
                 LuaGrammars.STANDARD_CALLS);
-        compare(grammar.generate(LuaGrammars.CALL_PROGRAM, 10 * LuaTestHost.PROGRAMS), folder);
+        compare(grammar.generate(LuaGrammars.CALL_PROGRAM, 10 * LuaTestHost.PROGRAMS), directory);
     }
 
     @Test
-    void damagedSourceGivesTheSameSyntaxError(@TempDir Path folder) throws Exception {
+    void corruptSourceGivesTheSameSyntaxError(@TempDir Path directory) throws Exception {
         Random random = LuaTestHost.seededRandom("syntax errors");
         List<String> programs = new TextGrammar(random, LuaGrammars.LANGUAGE)
                 .generate("<GUARDED>", 3 * LuaTestHost.PROGRAMS).stream()
-                .map(source -> LuaTestHost.quote(LuaGrammars.damage(source, random)))
+                .map(source -> LuaTestHost.quote(LuaGrammars.corrupt(source, random)))
                 .map(source -> "return loadstring(" + source + ")").toList();
-        compare(programs, folder);
+        compare(programs, directory);
     }
 }

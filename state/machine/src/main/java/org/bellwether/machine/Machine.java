@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 /// and after every restart. It uses neither a clock nor random numbers.
 ///
 /// A command that cannot be performed is refused; this is a normal outcome. A malformed payload means that the log is
-/// damaged: then [#apply] throws an exception, and the node stops.
+/// corrupt: then [#apply] throws an exception, and the node stops.
 ///
 /// The time comes from the entries. A key expires, for commands and reads alike, when an entry with a later cluster
 /// time is applied. Its row is deleted when an entry names the key.

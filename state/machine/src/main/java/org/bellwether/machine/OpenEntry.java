@@ -39,7 +39,7 @@ import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
@@ -132,8 +132,8 @@ public final class OpenEntry {
         return this;
     }
 
-    private Outcome refuseUnreadable(StorageDamagedException damaged) {
-        unreadable.tolerate(damaged);
+    private Outcome refuseUnreadable(CorruptStorageException corrupt) {
+        unreadable.tolerate(corrupt);
         return new Outcome.Refused(new Refusal.Rejected(
                 "ERR the stored data of this key is corrupt; the node's log says more"));
     }
@@ -162,9 +162,9 @@ public final class OpenEntry {
         } catch (WorkLimitException tooMuch) {
             takeBack();
             return new Outcome.Refused(tooMuch.refusal());
-        } catch (StorageDamagedException damaged) {
+        } catch (CorruptStorageException corrupt) {
             takeBack();
-            return refuseUnreadable(damaged);
+            return refuseUnreadable(corrupt);
         } catch (TurnOverException | StorageException interrupted) {
             takeBack();
             throw interrupted;
@@ -186,8 +186,8 @@ public final class OpenEntry {
             var outcome = new KeyReader(keyspace, readCalls).answer(0, read);
             replyBytes += outcome.valueBytes();
             return outcome;
-        } catch (StorageDamagedException damaged) {
-            return refuseUnreadable(damaged);
+        } catch (CorruptStorageException corrupt) {
+            return refuseUnreadable(corrupt);
         }
     }
 

@@ -113,7 +113,7 @@ class MutationsOnAnyStateTest {
     }
 
     @Test
-    void damagedMutationsAreDecodedOrRefused() {
+    void corruptMutationsAreDecodedOrRefused() {
         int refused = 0;
         for (int i = 0; i < 3_000; i++) {
             var payload = nextEntry();

@@ -36,8 +36,8 @@ class CallSignaturesTest {
     private RunningNode replica;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 2);
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new LocalCluster(directory, RedisCommands.ALL, 2);
         cluster.awaitReady();
         var leader = cluster.leader();
         replica = cluster.nodes().stream().filter(node -> !node.equals(leader)).findAny()

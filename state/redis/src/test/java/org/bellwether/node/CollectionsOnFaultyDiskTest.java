@@ -59,8 +59,8 @@ class CollectionsOnFaultyDiskTest {
     private RunningNode node;
 
     @BeforeEach
-    void fill(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 1);
+    void fill(@TempDir Path directory) throws Exception {
+        cluster = new LocalCluster(directory, RedisCommands.ALL, 1);
         cluster.awaitReady();
         node = cluster.leader();
         applyToBoth("RPUSH list " + numbered(PADDING + "#", 0, 100));

@@ -27,7 +27,7 @@ class DatabasesInClusterTest {
     private static final int KEYS = 1_100;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static void write(RunningNode at, int database, Command.Plain command) {
         at.store.write(new Command.InDatabase(database, command), TIMEOUT).join().orThrow();
@@ -46,7 +46,7 @@ class DatabasesInClusterTest {
     /// KeyDB forgot `SWAPDB` at a restart (its issue 738).
     @Test
     void swapSurvivesRestarts_andTheRowsOfFlushedDatabasesAreRemoved() throws Exception {
-        try (var cluster = new LocalCluster(folder, RedisCommands.ALL, 1)) {
+        try (var cluster = new LocalCluster(directory, RedisCommands.ALL, 1)) {
             cluster.awaitReady();
             var first = cluster.leader();
             var puts = IntStream

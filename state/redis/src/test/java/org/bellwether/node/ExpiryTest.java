@@ -33,10 +33,10 @@ class ExpiryTest {
     private static final Bytes KEY = Bytes.utf8("key");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private LocalCluster cluster(int nodes) throws Exception {
-        var cluster = new LocalCluster(folder, RedisCommands.ALL, nodes);
+        var cluster = new LocalCluster(directory, RedisCommands.ALL, nodes);
         cluster.awaitReady();
         Await.eagerly("a version that supports expiry",
                 () -> cluster.nodes().stream().allMatch(node -> node.metadata().version() >= 2));

@@ -46,10 +46,10 @@ class ExpiryUnderLoadTest {
     }
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private LocalCluster cluster(int nodes) throws Exception {
-        var cluster = new LocalCluster(folder, RedisCommands.ALL, nodes, RARE_TICKS,
+        var cluster = new LocalCluster(directory, RedisCommands.ALL, nodes, RARE_TICKS,
                 MaintenanceConfig.DEFAULT, RulesVersion.NEWEST);
         cluster.awaitReady();
         Await.eagerly("the newest rules",

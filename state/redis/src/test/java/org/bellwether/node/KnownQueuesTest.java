@@ -40,12 +40,12 @@ class KnownQueuesTest {
     private static final int DATABASE = 2;
 
     @TempDir
-    private Path folder;
+    private Path directory;
     @SuppressWarnings("NullAway.Init") // Each test starts it with the settings that it needs.
     private LocalCluster cluster;
 
     private void start() throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 3, LocalCluster.STEADY,
+        cluster = new LocalCluster(directory, RedisCommands.ALL, 3, LocalCluster.STEADY,
                 MaintenanceConfig.DEFAULT, RulesVersion.NEWEST);
         cluster.awaitReady();
         Await.eagerly("the rules", () -> cluster.nodes().stream()

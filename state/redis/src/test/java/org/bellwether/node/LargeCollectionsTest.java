@@ -39,8 +39,8 @@ class LargeCollectionsTest {
     private RunningNode node;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 1);
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new LocalCluster(directory, RedisCommands.ALL, 1);
         cluster.awaitReady();
         node = cluster.leader();
     }

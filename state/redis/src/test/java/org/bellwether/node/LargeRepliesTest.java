@@ -50,8 +50,8 @@ class LargeRepliesTest {
     private RunningNode replica;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 2);
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new LocalCluster(directory, RedisCommands.ALL, 2);
         cluster.awaitReady();
         replica = cluster.replica();
     }

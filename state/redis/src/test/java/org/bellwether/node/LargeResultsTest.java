@@ -43,8 +43,8 @@ class LargeResultsTest {
     private RunningNode node;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 1);
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new LocalCluster(directory, RedisCommands.ALL, 1);
         node = cluster.leader();
         restart(HEAP_BYTES);
     }

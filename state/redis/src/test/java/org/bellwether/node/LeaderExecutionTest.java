@@ -50,8 +50,8 @@ class LeaderExecutionTest {
     private LocalCluster cluster;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 3, ClusterConfig.DEFAULT,
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new LocalCluster(directory, RedisCommands.ALL, 3, ClusterConfig.DEFAULT,
                 MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ZERO), RulesVersion.NEWEST);
         cluster.awaitReady();
     }

@@ -37,8 +37,8 @@ class MessagesInPiecesTest {
     private RunningNode replica;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 3);
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new LocalCluster(directory, RedisCommands.ALL, 3);
         cluster.awaitReady();
         replica = cluster.replica();
         write(replica, "SADD", "ready", "yes").join().orThrow();

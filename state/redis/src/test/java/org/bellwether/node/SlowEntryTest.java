@@ -32,7 +32,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,9 +55,9 @@ class SlowEntryTest {
 
     /// A leader does the work when it makes the entry, and a replica when it applies it.
     @BeforeEach
-    void start(@TempDir Path folder, TestInfo test) throws Exception {
+    void start(@TempDir Path directory, TestInfo test) throws Exception {
         boolean isReplica = test.getTags().contains(ON_REPLICA);
-        cluster = new LocalCluster(folder, RedisCommands.ALL, isReplica ? 2 : 1);
+        cluster = new LocalCluster(directory, RedisCommands.ALL, isReplica ? 2 : 1);
         cluster.awaitReady();
         node = isReplica ? cluster.replica() : cluster.leader();
         var arguments = new ArrayList<>(List.of("list", "last"));
@@ -197,7 +197,7 @@ class SlowEntryTest {
 
     @Test
     void aBadBlockCostsTheOnlyNodeJustTheWriteThatMeetsIt() {
-        var broken = new StorageDamagedException("a block is damaged");
+        var broken = new CorruptStorageException("a block is damaged");
         var _ = betweenSlices(() -> node.storage.readFailure = broken);
         assertInstanceOf(Outcome.Refused.class, write(REMOVE_ALL).join());
         node.storage.readFailure = null;

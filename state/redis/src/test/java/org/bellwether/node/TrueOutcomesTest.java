@@ -41,8 +41,8 @@ class TrueOutcomesTest {
     private RunningNode replica;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 3, ClusterConfig.DEFAULT,
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new LocalCluster(directory, RedisCommands.ALL, 3, ClusterConfig.DEFAULT,
                 MaintenanceConfig.DEFAULT, RulesVersion.NEWEST);
         cluster.awaitReady();
         leader = cluster.leader();

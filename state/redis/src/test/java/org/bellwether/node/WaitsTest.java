@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class WaitsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     /// A call on one node.
     private record Waiter(RunningNode at, Wait handle, CompletableFuture<Outcome> outcome) {
@@ -119,7 +119,7 @@ class WaitsTest {
         // A busy machine must not change the order of the calls.
         var patient = ClusterConfig.DEFAULT.withOfferTimeout(Duration.ofMinutes(1));
         // Markers would be entries that no call has caused.
-        var cluster = new LocalCluster(folder, RedisCommands.ALL, 3, patient,
+        var cluster = new LocalCluster(directory, RedisCommands.ALL, 3, patient,
                 MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ZERO), RulesVersion.NEWEST);
         push(cluster.leader(), 1);
         for (var node : cluster.nodes())

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 
-/// One folder of files without subfolders. [FolderDisk] is a real one; the simulation uses one that
+/// One directory of files without subdirectories. [DirectoryDisk] is a real one; the simulation uses one that
 /// loses, tears, fails and hangs.
 ///
 /// The creation, renaming or deletion of a file survives a power failure once [#syncNames] has
@@ -21,14 +21,14 @@ public interface Disk {
     /// Opens a file, and creates it if it does not exist.
     DiskFile open(String name) throws IOException;
 
-    /// Opens an important file and locks it against other processes, until the file or the folder
+    /// Opens an important file and locks it against other processes, until the file or the directory
     /// is closed. If this process opens and closes the file a second time, the lock is lost.
     default DiskFile openExclusively(String name) throws IOException {
         return open(name);
     }
 
     /// Opens an existing file to read what the device has, past the page cache where the file system
-    /// allows that. A [FolderDisk] allows this on any thread.
+    /// allows that. A [DirectoryDisk] allows this on any thread.
     ///
     /// @throws NoSuchFileException if the file does not exist
     default ReadableFile openUncached(String name) throws IOException {
@@ -77,7 +77,7 @@ public interface Disk {
         void write(DiskFile file) throws IOException;
     }
 
-    /// A file of this folder. Positions are absolute.
+    /// A file of this directory. Positions are absolute.
     interface ReadableFile extends AutoCloseable {
         long size() throws IOException;
 

@@ -35,7 +35,7 @@ public enum SystemError {
     }
 
     /// Whether the message of an exception says that there is no space on a disk, or no more for
-    /// this user or folder.
+    /// this user or directory.
     public static boolean isDiskFull(@Nullable String message) {
         return NO_SPACE.isIn(message) || QUOTA_EXCEEDED.isIn(message);
     }

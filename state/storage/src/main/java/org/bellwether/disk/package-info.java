@@ -1,5 +1,5 @@
-/// The file access of the log and the tables: one folder without subfolders, real or simulated; and
-/// operations on whole folders.
+/// The file access of the log and the tables: one directory without subdirectories, real or simulated; and
+/// operations on whole directories.
 @NullMarked
 package org.bellwether.disk;
 

@@ -66,7 +66,7 @@ public record CommitMetadata(long appliedIndex, Revision revision, int version,
 
     /// Reads what [#write] has written.
     ///
-    /// @throws IllegalArgumentException if it is damaged
+    /// @throws IllegalArgumentException if it is corrupt
     public static CommitMetadata read(long appliedIndex, FieldReader in) {
         var revision = in.revision();
         long keys = in.i64();

@@ -7,8 +7,9 @@ import org.bellwether.disk.Disk;
 /// An empty file that tells a start why the tables are missing. Without it, they count as corrupt.
 public final class DropMark {
     public static final String NAME = "dropped";
-    /// The damage that a node reports at its start after a drop.
-    public static final TableDamage DAMAGE = new TableDamage(TableDamage.Severity.UNUSABLE,
+    /// The corruption that a node reports at its start after a drop.
+    public static final TableCorruption CORRUPTION = new TableCorruption(
+            TableCorruption.Severity.UNUSABLE,
             "this node has deleted its outdated data for lack of space");
 
     private DropMark() {}

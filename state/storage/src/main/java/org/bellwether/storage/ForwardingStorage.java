@@ -172,8 +172,8 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
-    public @Nullable TableDamage damageAtStart() {
-        return real.damageAtStart();
+    public @Nullable TableCorruption corruptionAtStart() {
+        return real.corruptionAtStart();
     }
 
     @Override
@@ -182,8 +182,8 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
-    public void noteDamage(TableDamage damage) {
-        real.noteDamage(damage);
+    public void noteCorruption(TableCorruption corruption) {
+        real.noteCorruption(corruption);
     }
 
     @Override
@@ -212,7 +212,7 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
-    public boolean hasDamagePassed() {
-        return real.hasDamagePassed();
+    public boolean hasCorruptionPassed() {
+        return real.hasCorruptionPassed();
     }
 }

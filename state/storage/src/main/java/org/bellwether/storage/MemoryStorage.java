@@ -25,7 +25,7 @@ public final class MemoryStorage implements Storage {
     private final HeapShare share;
     private final int chunksMax;
     private final SyncedLog log = new SyncedLog();
-    private final @Nullable TableDamage damageAtStart;
+    private final @Nullable TableCorruption corruptionAtStart;
     private MemoryRows rows;
     private Expiries expiries = new Expiries();
     private @Nullable LargeCommit settling;
@@ -56,20 +56,20 @@ public final class MemoryStorage implements Storage {
     }
 
     private MemoryStorage(@Nullable Disk disk, HeapShare share, int chunksMax,
-            @Nullable TableDamage damage) {
-        this.damageAtStart = damage;
+            @Nullable TableCorruption corruption) {
+        this.corruptionAtStart = corruption;
         this.file = disk == null ? null : new TableFile(disk);
         this.share = share;
         this.chunksMax = chunksMax;
         this.rows = new MemoryRows(chunksMax);
-        this.isPlaceholder = damage != null;
+        this.isPlaceholder = corruption != null;
         if (file != null) file.measure();
-        if (file != null && damage == null) load(file);
+        if (file != null && corruption == null) load(file);
     }
 
     /// Loads the saved tables. This reads all rows and blocks.
     ///
-    /// @throws StorageException if the saved tables are damaged or cannot be read
+    /// @throws StorageException if the saved tables are corrupt or cannot be read
     public MemoryStorage(Disk disk) {
         this(disk, HeapShare.UNLIMITED, MemoryRecords.CHUNKS_MAX);
     }
@@ -77,21 +77,22 @@ public final class MemoryStorage implements Storage {
     /// Loads the saved tables, which are the only ones in this process.
     ///
     /// @param heapBytes size of the heap. If the tables take half of it, there is no more [room][#hasRoom]
-    /// @throws StorageException if the saved tables are damaged, cannot be read or do not fit into the heap
+    /// @throws StorageException if the saved tables are corrupt, cannot be read or do not fit into the heap
     public MemoryStorage(Disk disk, long heapBytes) {
         this(disk, HeapShare.of(heapBytes), MemoryRecords.CHUNKS_MAX);
     }
 
-    /// Creates a [placeholder][#damageAtStart] for saved tables that cannot be used.
+    /// Creates a [placeholder][#corruptionAtStart] for saved tables that cannot be used.
     ///
     /// @param heapBytes size of the heap
-    public static MemoryStorage placeholder(Disk disk, long heapBytes, TableDamage damage) {
-        return new MemoryStorage(disk, HeapShare.of(heapBytes), MemoryRecords.CHUNKS_MAX, damage);
+    public static MemoryStorage placeholder(Disk disk, long heapBytes, TableCorruption corruption) {
+        return new MemoryStorage(disk, HeapShare.of(heapBytes), MemoryRecords.CHUNKS_MAX,
+                corruption);
     }
 
     @Override
-    public @Nullable TableDamage damageAtStart() {
-        return damageAtStart;
+    public @Nullable TableCorruption corruptionAtStart() {
+        return corruptionAtStart;
     }
 
     @Override

@@ -22,7 +22,7 @@ public interface Restore extends AutoCloseable {
     ///
     /// @param origin information about the source of the state, which is kept with it: [Storage#origin]
     /// @throws StorageFullException    if the disk is full
-    /// @throws StorageDamagedException if the new data cannot be read back. This says nothing about the current state
+    /// @throws CorruptStorageException if the new data cannot be read back. This says nothing about the current state
     void finish(CommitMetadata metadata, Bytes origin);
 
     /// Discards the new state. After an installation it does nothing.

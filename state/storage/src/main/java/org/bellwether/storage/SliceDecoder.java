@@ -7,7 +7,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes the slices of a [SliceEncoder], and passes their rows to a visitor, in order. Damaged
+/// Decodes the slices of a [SliceEncoder], and passes their rows to a visitor, in order. Corrupt
 /// slices cause an [IllegalArgumentException].
 public final class SliceDecoder {
     /// The array for a large value is allocated when this part of it has arrived, so that a wrong

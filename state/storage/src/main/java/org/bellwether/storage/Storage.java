@@ -17,17 +17,17 @@ public interface Storage extends RowStorage, SnapshotStorage, AutoCloseable {
     /// no node uses the storage.
     void rebase(CommitMetadata metadata, Bytes origin);
 
-    /// Returns the damage that was known when the storage was opened, or null. Unless it [allows
-    /// serving][TableDamage#allowsServing], the storage is an empty *placeholder* beside the damaged
+    /// Returns the corruption that was known when the storage was opened, or null. Unless it [allows
+    /// serving][TableCorruption#allowsServing], the storage is an empty *placeholder* beside the corrupt
     /// tables. A placeholder is never made durable, and the first flush of an installed state
-    /// deletes the damaged tables.
-    default @Nullable TableDamage damageAtStart() {
+    /// deletes the corrupt tables.
+    default @Nullable TableCorruption corruptionAtStart() {
         return null;
     }
 
     /// Whether this placeholder stands in for a file that the disk failed to read, and now reads.
     /// This method blocks, and can be called on any thread.
-    default boolean hasDamagePassed() {
+    default boolean hasCorruptionPassed() {
         return false;
     }
 
@@ -35,12 +35,12 @@ public interface Storage extends RowStorage, SnapshotStorage, AutoCloseable {
     /// Called on the event loop.
     default void avoidBadBlocks() {}
 
-    /// Notes durably that the current state is damaged, so that the next start verifies it. The note
+    /// Notes durably that the current state is corrupt, so that the next start verifies it. The note
     /// goes with that state. A storage that verifies all rows at each start needs none. This method
     /// blocks, and can be called on any thread.
     ///
     /// @throws StorageException if the note cannot be written
-    default void noteDamage(TableDamage damage) {}
+    default void noteCorruption(TableCorruption corruption) {}
 
     /// Reads the files that the next start would need from the disk, and returns those that were
     /// corrupt in two reads. This method blocks, and can be called on any thread.

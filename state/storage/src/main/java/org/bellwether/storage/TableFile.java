@@ -86,7 +86,7 @@ final class TableFile {
     /// Reads the saved rows, and deletes the rest of an unfinished write.
     ///
     /// @return null if no rows were saved yet
-    /// @throws StorageException if the file is damaged or has an unknown format version
+    /// @throws StorageException if the file is corrupt or has an unknown format version
     TableFormat.@Nullable Head read(View.Visitor visitor) {
         try {
             disk.deleteUnfinished(NAME);
@@ -99,9 +99,9 @@ final class TableFile {
         } catch (IOException failed) {
             throw new StorageException("cannot read the stored data: " + failed.getMessage(),
                     failed);
-        } catch (StorageDamagedException damaged) {
-            throw new StorageDamagedException("file " + NAME + ", " + damaged.getMessage(),
-                    damaged);
+        } catch (CorruptStorageException corrupt) {
+            throw new CorruptStorageException("file " + NAME + ", " + corrupt.getMessage(),
+                    corrupt);
         } catch (StorageException strange) {
             throw new StorageException("file " + NAME + ", " + strange.getMessage(), strange);
         }

@@ -118,7 +118,7 @@ public final class TableFormat {
 
     /// Reads everything and passes the rows to a visitor, whose return value is ignored.
     ///
-    /// @throws StorageException if the data is damaged, truncated or of an unknown format version; the message
+    /// @throws StorageException if the data is corrupt, truncated or of an unknown format version; the message
     ///                          contains the offset
     public static Head read(Source in, View.Visitor visitor) throws IOException {
         var reader = new Reader(in);
@@ -126,11 +126,12 @@ public final class TableFormat {
         var said = head.metadata().checksum();
         var found = reader.rows(visitor);
         if (found.keys() != said.keys()) {
-            throw damaged(reader.offset, "%d keys, but the header says %d".formatted(found.keys(),
-                    said.keys()));
+            throw corruption(reader.offset,
+                    "%d keys, but the header says %d".formatted(found.keys(),
+                            said.keys()));
         }
         if (!found.equals(said))
-            throw damaged(reader.offset, "the checksum of the data does not match the header");
+            throw corruption(reader.offset, "the checksum of the data does not match the header");
         return head;
     }
 
@@ -172,7 +173,7 @@ public final class TableFormat {
         Head head() throws IOException {
             var fixed = next(FIXED_BYTES);
             if (ByteBuffer.wrap(fixed).getInt(0) != MAGIC)
-                throw damaged(0, "this is not a data file of Bellwether");
+                throw corruption(0, "this is not a data file of Bellwether");
             int version = ByteBuffer.wrap(fixed).getInt(4);
             if (version != VERSION && version != DATED_VERSION) {
                 throw new StorageException("offset 4: format version " + version
@@ -183,14 +184,14 @@ public final class TableFormat {
             var numbers = ByteBuffer.wrap(bytes);
             int originBytes = numbers.getInt(24);
             if (originBytes < 0 || originBytes > ORIGIN_BYTES_MAX)
-                throw damaged(32, "an invalid length of " + originBytes);
+                throw corruption(32, "an invalid length of " + originBytes);
             var origin = nextOfLength(originBytes, "the header gives its origin");
             var crc = new CRC32C();
             crc.update(fixed);
             crc.update(bytes);
             crc.update(origin);
             if ((int) crc.getValue() != ByteBuffer.wrap(next(4)).getInt())
-                throw damaged(0, "the header fails its checksum");
+                throw corruption(0, "the header fails its checksum");
             return new Head(metadata(numbers, dated), Bytes.wrap(origin));
         }
 
@@ -201,7 +202,7 @@ public final class TableFormat {
                         Stamp.ofStored(numbers.getLong(40), dated ? numbers.getLong(48) : 0),
                         new TableChecksum(numbers.getLong(16), numbers.getLong(32)));
             } catch (IllegalArgumentException invalid) {
-                throw damaged(FIXED_BYTES, "the header is invalid: " + invalid.getMessage());
+                throw corruption(FIXED_BYTES, "the header is invalid: " + invalid.getMessage());
             }
         }
 
@@ -216,16 +217,16 @@ public final class TableFormat {
                 var header = ByteBuffer.wrap(next(BLOCK_HEADER_BYTES));
                 int length = header.getInt(0);
                 if (length < 0 || length > BLOCK_BYTES_MAX)
-                    throw damaged(at, "an invalid length of " + length);
+                    throw corruption(at, "an invalid length of " + length);
                 var rows = nextOfLength(length, "a block says it has");
                 if (crc(rows, length) != header.getInt(4))
-                    throw damaged(at, "a block fails its checksum");
+                    throw corruption(at, "a block fails its checksum");
                 if (length == 0) return sum.checksum();
                 try {
                     decoder.decode(rows);
                     decoder.end();
                 } catch (IllegalArgumentException bad) {
-                    throw damaged(at, String.valueOf(bad.getMessage()));
+                    throw corruption(at, String.valueOf(bad.getMessage()));
                 }
             }
         }
@@ -242,7 +243,7 @@ public final class TableFormat {
 
         private byte[] next(int count, String otherwise) throws IOException {
             var bytes = in.read(count);
-            if (bytes.length < count) throw damaged(offset + bytes.length, otherwise);
+            if (bytes.length < count) throw corruption(offset + bytes.length, otherwise);
             offset += count;
             return bytes;
         }
@@ -254,7 +255,7 @@ public final class TableFormat {
         return (int) crc.getValue();
     }
 
-    private static StorageDamagedException damaged(long offset, String what) {
-        return new StorageDamagedException("offset " + offset + ": " + what);
+    private static CorruptStorageException corruption(long offset, String what) {
+        return new CorruptStorageException("offset " + offset + ": " + what);
     }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 
-/// Creates a temporary folder on the disk of the checkout. The usual ones may be in memory, where
+/// Creates a temporary directory on the disk of the checkout. The usual ones may be in memory, where
 /// a sync does nothing and direct I/O needs no alignment.
 public final class OnDisk implements TempDirFactory {
     @Override

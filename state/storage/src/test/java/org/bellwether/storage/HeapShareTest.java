@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.storage.RowStorage.Change;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -175,8 +175,8 @@ class HeapShareTest {
     }
 
     @Test
-    void savedTablesThatExceedTheHeapAreRefused(@TempDir Path folder) throws Exception {
-        try (var disk = new FolderDisk(folder)) {
+    void savedTablesThatExceedTheHeapAreRefused(@TempDir Path directory) throws Exception {
+        try (var disk = new DirectoryDisk(directory)) {
             var storage = new MemoryStorage(disk, HEAP);
             fill(storage, VALUE_BYTES);
             try (var now = storage.view()) {

@@ -3,23 +3,23 @@ package org.bellwether.storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tables in memory that are saved to a real folder.
+/// Tables in memory that are saved to a real directory.
 class SavedMemoryStorageTest extends DiskStorageContract {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private @Nullable FolderDisk disk;
+    private @Nullable DirectoryDisk disk;
 
     @Override
     protected Storage open() {
         try {
             close();
-            disk = new FolderDisk(folder);
+            disk = new DirectoryDisk(directory);
             return new MemoryStorage(disk);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
@@ -28,7 +28,7 @@ class SavedMemoryStorageTest extends DiskStorageContract {
 
     @Override
     protected Path files() {
-        return folder;
+        return directory;
     }
 
     @AfterEach

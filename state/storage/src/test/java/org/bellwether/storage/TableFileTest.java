@@ -12,17 +12,17 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Saved tables are read back completely, or refused.
 class TableFileTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private void save() throws IOException {
-        try (var disk = new FolderDisk(folder)) {
+        try (var disk = new DirectoryDisk(directory)) {
             var storage = new MemoryStorage(disk);
             for (int i = 1; i <= 20; i++) {
                 var value = new Versioned(Bytes.utf8("value " + i), new Revision(i),
@@ -38,7 +38,7 @@ class TableFileTest {
     }
 
     private StorageException refusal() throws IOException {
-        try (var disk = new FolderDisk(folder)) {
+        try (var disk = new DirectoryDisk(directory)) {
             return assertThrows(StorageException.class, () -> new MemoryStorage(disk));
         }
     }
@@ -46,12 +46,12 @@ class TableFileTest {
     @Test
     void everyFlippedBitIsDetected() throws IOException {
         save();
-        var file = folder.resolve(TableFile.NAME);
+        var file = directory.resolve(TableFile.NAME);
         var whole = Files.readAllBytes(file);
         for (int at = 0; at < whole.length; at++) {
-            var damaged = whole.clone();
-            damaged[at] ^= (byte) (1 << at % 8);
-            Files.write(file, damaged);
+            var corrupt = whole.clone();
+            corrupt[at] ^= (byte) (1 << at % 8);
+            Files.write(file, corrupt);
             var message = String.valueOf(refusal().getMessage());
             assertTrue(message.contains("offset"), message);
         }
@@ -60,7 +60,7 @@ class TableFileTest {
     @Test
     void everyTruncationIsDetected() throws IOException {
         save();
-        var file = folder.resolve(TableFile.NAME);
+        var file = directory.resolve(TableFile.NAME);
         var whole = Files.readAllBytes(file);
         for (int length = 0; length < whole.length; length++) {
             Files.write(file, java.util.Arrays.copyOf(whole, length));
@@ -72,13 +72,13 @@ class TableFileTest {
     @Test
     void restOfAnUnfinishedSaveIsDeleted() throws IOException {
         save();
-        Files.writeString(folder.resolve("new-tables"), "half of it");
-        try (var disk = new FolderDisk(folder)) {
+        Files.writeString(directory.resolve("new-tables"), "half of it");
+        try (var disk = new DirectoryDisk(directory)) {
             var storage = new MemoryStorage(disk);
             assertEquals(20, storage.appliedIndex());
             assertEquals(20, storage.durableIndex());
             assertEquals(20, storage.metadata().keys());
         }
-        assertFalse(Files.exists(folder.resolve("new-tables")));
+        assertFalse(Files.exists(directory.resolve("new-tables")));
     }
 }

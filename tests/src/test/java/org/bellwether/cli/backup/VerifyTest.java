@@ -23,7 +23,7 @@ import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.server.LocalServers;
-import org.bellwether.server.TamperedFolder;
+import org.bellwether.server.TamperedDirectory;
 import org.bellwether.server.config.StartException;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.Stranger;
@@ -188,10 +188,10 @@ class VerifyTest {
             for (int i = 10; i < 18; i++)
                 Typed.run(Exit.OK, "put", "key" + i, "value", "--node", two.http(1).toString());
             two.kill(2);
-            TamperedFolder.rot(two.folder(2), "key10", "other");
+            TamperedDirectory.rot(two.directory(2), "key10", "other");
             expectFound(two, "from the beginning to 'key13'");
-            TamperedFolder.rot(two.folder(2), "key10", "value");
-            TamperedFolder.rot(two.folder(2), "key17", "other");
+            TamperedDirectory.rot(two.directory(2), "key10", "value");
+            TamperedDirectory.rot(two.directory(2), "key17", "other");
             expectFound(two, "from 'key16' to the end");
         }
     }

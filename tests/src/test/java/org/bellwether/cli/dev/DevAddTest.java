@@ -37,7 +37,7 @@ class DevAddTest {
         List<ProcessHandle> nodes;
         try (var dev = dev(dir, "--nodes", "1", "--voters", "1")) {
             dev.awaitLine("ready");
-            // An interrupted attempt leaves a folder without a node, which is used again.
+            // An interrupted attempt leaves a directory without a node, which is used again.
             Files.createDirectories(dir.resolve("n2"));
             Files.writeString(dir.resolve("n2/node.log"), "bell: cut short\n");
             expect(Exit.OK, 1, "put", "greeting", "hello");
@@ -77,7 +77,7 @@ class DevAddTest {
                     event -> event.matches("\\d{4}-.* {2}n2 was removed from the cluster")),
                     events::toString);
             again.awaitLine("n2 was removed from the cluster");
-            // It reads in its folder that it was removed, and ends.
+            // It reads in its directory that it was removed, and ends.
             var back = expect(Exit.REMOVED, 0, "dev", "restart", "n2", "--dir", dir.toString());
             assertTrue(back.contains("n2 was removed from the cluster"), back);
             again.signal("TERM");
@@ -94,8 +94,8 @@ class DevAddTest {
     @Tag("long")
     void addStartsTheNodeItselfIfDevIsNotRunning(@TempDir Path dir)
             throws IOException, StartException {
-        try (var folder = DevFolder.claim(dir)) {
-            folder.createCluster(one, null, Settings.DEFAULT);
+        try (var directory = DevDirectory.claim(dir)) {
+            directory.createCluster(one, null, Settings.DEFAULT);
         }
         var refused = expect(Exit.UNAVAILABLE, 0, "dev", "add", "--dir", dir.toString());
         assertTrue(refused.contains("no node of " + dir + " answers"), refused);
@@ -114,12 +114,12 @@ class DevAddTest {
             }
             expect(Exit.OK, 1, "remove", "n2");
             Await.until("n2 to end",
-                    () -> NodeProcess.running(DevLayout.folder(dir, 2)).isEmpty());
+                    () -> NodeProcess.running(DevLayout.directory(dir, 2)).isEmpty());
             var back = expectStart(Exit.REMOVED, "dev", "restart", "n2", "--dir", dir.toString());
             assertTrue(back.contains("n2 was removed from the cluster"), back);
         } finally {
             for (int node = 1; node <= 2; node++)
-                NodeProcess.running(DevLayout.folder(dir, node))
+                NodeProcess.running(DevLayout.directory(dir, node))
                         .ifPresent(ProcessHandle::destroyForcibly);
         }
     }
@@ -129,8 +129,8 @@ class DevAddTest {
     @Tag("long")
     void nodeNeverJoinsAnotherCluster(@TempDir Path dir) throws IOException, StartException {
         var ours = dir.resolve("ours");
-        try (var folder = DevFolder.claim(ours)) {
-            folder.createCluster(one, null, Settings.DEFAULT);
+        try (var directory = DevDirectory.claim(ours)) {
+            directory.createCluster(one, null, Settings.DEFAULT);
         }
         try (var other = BellProcess.start("serve", "--new", "--dir",
                 dir.resolve("other").toString(), "--http", one.http(1).toString(), "--peer",
@@ -157,8 +157,8 @@ class DevAddTest {
         assertTrue(nothing.contains("there is no cluster in " + dir), nothing);
 
         var full = dir.resolve("full");
-        try (var folder = DevFolder.claim(full)) {
-            folder.createCluster(
+        try (var directory = DevDirectory.claim(full)) {
+            directory.createCluster(
                     new DevLayout(7, ports, ports + 2 * PORTS_PER_KIND, ports + PORTS_PER_KIND),
                     null, Settings.DEFAULT);
         }
@@ -167,8 +167,8 @@ class DevAddTest {
         assertFalse(Files.exists(full.resolve("n8")));
 
         var tight = dir.resolve("tight");
-        try (var folder = DevFolder.claim(tight)) {
-            folder.createCluster(new DevLayout(3, ports, ports + 3, ports + 6), null,
+        try (var directory = DevDirectory.claim(tight)) {
+            directory.createCluster(new DevLayout(3, ports, ports + 3, ports + 6), null,
                     Settings.DEFAULT);
         }
         var overlap = expect(Exit.USAGE, 0, "dev", "add", "--dir", tight.toString());

@@ -28,20 +28,20 @@ class DevFailoverTest {
     @Tag("long")
     void killsLoseNoJob_andLeaveKeysAndSettingsAsTheyWere(@TempDir Path dir) throws IOException {
         int ports = Ports.row(20);
-        var folder = dir.toString();
-        try (var dev = BellProcess.start("dev", "--dir", folder, "--resp-port", "" + ports,
+        var directory = dir.toString();
+        try (var dev = BellProcess.start("dev", "--dir", directory, "--resp-port", "" + ports,
                 "--http-port", "" + (ports + 3), "--peer-port", "" + (ports + 6))) {
             dev.awaitLine("ready");
             try (var client = new Jedis("127.0.0.1", ports, Await.TIMEOUT_MILLIS)) {
                 client.lpush("queue:mail", "job");
                 client.configSet(SETTING, "queue:");
             }
-            try (var interrupted = BellProcess.start("dev", "failover", "--dir", folder)) {
+            try (var interrupted = BellProcess.start("dev", "failover", "--dir", directory)) {
                 interrupted.awaitLine("producers and workers run");
                 interrupted.signal("TERM");
                 interrupted.awaitExit();
             }
-            var said = Typed.run(Exit.OK, "dev", "failover", "--kills", "2", "--dir", folder);
+            var said = Typed.run(Exit.OK, "dev", "failover", "--kills", "2", "--dir", directory);
             assertTrue(said.matches(
                     "(?s).*added +(\\d{4,})\ndone +\\1\nlost +0\n.*errors +0\n.*"), said);
             assertTrue(dev.lines().stream().filter(line -> line.contains("exited with code"))
@@ -50,10 +50,10 @@ class DevFailoverTest {
                 assertEquals(Set.of("queue:mail"), client.keys("*"));
                 assertEquals(Map.of(SETTING, "queue:"), client.configGet(SETTING));
             }
-            var third = NodeProcess.running(DevLayout.folder(dir, 3)).orElseThrow();
+            var third = NodeProcess.running(DevLayout.directory(dir, 3)).orElseThrow();
             third.destroyForcibly();
             third.onExit().join();
-            said = Typed.run(Exit.USAGE, "dev", "failover", "--dir", folder);
+            said = Typed.run(Exit.USAGE, "dev", "failover", "--dir", directory);
             assertTrue(said.contains("no majority"), said);
         }
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.server.folder.AccessFiles;
+import org.bellwether.server.directory.AccessFiles;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.NodeJs;
 import org.bellwether.tests.harness.Terminal;
@@ -111,7 +111,7 @@ class ConnectTest {
             cluster.nodes().forEach(cluster::awaitReady);
             if (secure)
                 Await.until("ca.pem",
-                        () -> Files.exists(cluster.folder(1).resolve(AccessFiles.AUTHORITIES)));
+                        () -> Files.exists(cluster.directory(1).resolve(AccessFiles.AUTHORITIES)));
             Await.until("every node to announce its etcd port", () -> {
                 printed = Typed.run(Exit.OK, "connect", "--node", cluster.http(1).toString(),
                         "--timeout", "60s");
@@ -119,7 +119,7 @@ class ConnectTest {
                         .allMatch(node -> printed.contains(cluster.etcd(node).toString()));
             });
             assertEquals("PONG", shell("redis-cli --no-auth-warning " + (secure
-                    ? "--cacert " + cluster.folder(1).resolve(AccessFiles.AUTHORITIES)
+                    ? "--cacert " + cluster.directory(1).resolve(AccessFiles.AUTHORITIES)
                     : "") + " -u " + section("URL") + " ping"));
             var programs = List.of(start(PYTHON, paste("Python", PYTHON_PROGRAM, "client.py")),
                     start(NodeJs.command(Path.of(paste("Node.js", NODE_PROGRAM, "client.js")))

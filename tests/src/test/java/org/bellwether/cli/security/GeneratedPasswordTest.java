@@ -38,7 +38,7 @@ class GeneratedPasswordTest {
             Await.until("all nodes",
                     () -> Typed.run("status", "--node", node.toString()).contains("3 of 3 voters"));
             var file = Files.writeString(dir.resolve("password"), passwordOf("secure", relay));
-            var ca = nodes.folder(1).resolve("ca.pem");
+            var ca = nodes.directory(1).resolve("ca.pem");
             Await.until("the CA", () -> Files.exists(ca));
             Typed.run(Exit.OK, "user", "list", "--node", node.toString(), "--timeout", "60s",
                     "--ca", ca.toString(), "--user", "admin", "--password-file", file.toString());

@@ -128,7 +128,7 @@ class SecureCommandsTest {
         file("admin", passwordIn(said));
         assertContains("still open", said);
         Await.until("the login of the node",
-                () -> Files.exists(nodes.folder(1).resolve("node.http")));
+                () -> Files.exists(nodes.directory(1).resolve("node.http")));
         Await.until("TLS between all nodes", () -> SecurityStatus.ask(new NodeClient(
                 List.of(nodes.http(1)), Duration.ofSeconds(30))).missing().isEmpty());
         file("ca.pem", bell("ca show"));

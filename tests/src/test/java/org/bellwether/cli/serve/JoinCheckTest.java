@@ -16,8 +16,8 @@ import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.Bootstrap.Founder;
 import org.bellwether.server.offline.ClusterRecovery;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Starts a folder that holds a node, with `--join`.
+/// Starts a directory that holds a node, with `--join`.
 class JoinCheckTest {
     private final Starts starts = new Starts();
     private LocalServers nodes;

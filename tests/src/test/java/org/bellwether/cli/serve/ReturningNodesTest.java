@@ -16,15 +16,15 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.SecurityRecord;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.ClaimNote;
-import org.bellwether.server.folder.DataFolder;
-import org.bellwether.server.folder.JoinFiles;
-import org.bellwether.server.folder.SecondClusterException;
+import org.bellwether.server.directory.ClaimNote;
+import org.bellwether.server.directory.DataDirectory;
+import org.bellwether.server.directory.JoinFiles;
+import org.bellwether.server.directory.SecondClusterException;
 import org.bellwether.server.start.PeerRequests;
 import org.bellwether.server.start.Proof;
 import org.bellwether.server.transport.Claim;
@@ -44,9 +44,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.Bootstrap;
 import org.bellwether.api.Command;
-import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.server.directory.Bootstrap.Founder;
 /// Starts a node of a running cluster, after it has lost its disk or its log, or was removed.
 @Tag("integration")
 class ReturningNodesTest {
@@ -105,7 +105,7 @@ class ReturningNodesTest {
 
     /// A busy machine may miss the short time in which a new node listens.
     private void loseDiskAndAwaitClaim() throws IOException {
-        Folders.delete(first.dir());
+        Directories.delete(first.dir());
         Claim claim = null;
         while (claim == null)
             claim = ClaimListener.listen(first.peer());
@@ -139,7 +139,7 @@ class ReturningNodesTest {
     @ValueSource(booleans = {false, true})
     void youngSecondClusterStopsWhenItIsDialed_andStaysStopped(boolean isSecure) throws Exception {
         runClusterAndStopFirst(isSecure);
-        Folders.delete(first.dir());
+        Directories.delete(first.dir());
         Bootstrap.createCluster(List.of(first), 3, isSecure
                 ? InitialSecurity.create(null, "another-password", true, System.currentTimeMillis())
                         .settings()
@@ -158,7 +158,7 @@ class ReturningNodesTest {
     @CsvSource({"false,log", "true,log", "true,log/ballot"})
     void corruptLogHealsWithTheNodesOwnCredentials(boolean isSecure, String lost) throws Exception {
         runClusterAndStopFirst(isSecure);
-        Folders.delete(first.dir().resolve(lost));
+        Directories.delete(first.dir().resolve(lost));
         assertHasReturned(starts.start(first, Starts.join(nodes.http(2))));
         assertTrue(Files.exists(first.dir().resolve("set-aside/tables")));
     }
@@ -168,7 +168,7 @@ class ReturningNodesTest {
     void corruptLogHidesNoRemoval(String lost) throws Exception {
         runClusterAndStopFirst(true);
         removeFirst();
-        Folders.delete(first.dir().resolve(lost));
+        Directories.delete(first.dir().resolve(lost));
         var said = starts.refusal(first, Starts.join(nodes.http(2)));
         assertTrue(said.contains("it was removed"), said);
         assertFalse(Files.exists(first.dir().resolve(JoinFiles.NONCE)));
@@ -179,7 +179,7 @@ class ReturningNodesTest {
     void removedNodeReturnsOnlyIfTheListNamesIt() throws Exception {
         runClusterAndStopFirst(true);
         removeFirst();
-        DataFolder.writeRemoved(first.dir(), new RemovedException(oldId));
+        DataDirectory.writeRemoved(first.dir(), new RemovedException(oldId));
         var others = Starts.join(nodes.http(2), nodes.http(3));
         assertTrue(starts.refusal(first, others, "--bootstrap").contains("was removed"));
         assertHasReturned(starts.start(first, others + "," + first.http(), "--bootstrap"));
@@ -190,7 +190,7 @@ class ReturningNodesTest {
     @Test
     void readyNodeWithoutAQuorumDoesNotCountAsServing() throws StartException {
         var servers = nodes.startCluster(2);
-        var calls = NodeCallers.ofMember(nodes.folder(1));
+        var calls = NodeCallers.ofMember(nodes.directory(1));
         BooleanSupplier serves = () -> PeerRequests.ask(calls, List.of(nodes.http(1)), Proof.OWN)
                 .getFirst().serves();
         Await.until("a serving contact", serves::getAsBoolean);

@@ -11,7 +11,7 @@ import org.bellwether.server.config.StartException;
 import org.bellwether.server.start.NodeStart;
 import org.slf4j.LoggerFactory;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.server.directory.Bootstrap.Founder;
 /// Starts nodes as `bell serve` does, but in the process of the test.
 final class Starts implements AutoCloseable {
     private final List<Server> started = new ArrayList<>();

@@ -37,8 +37,8 @@ public final class RdbFileTarget implements FuzzTarget {
             new RdbFileReader(new ByteArrayInputStream(input)::read, input.length, new KeyCounter())
                     .read();
             return true;
-        } catch (RdbFormatException damaged) {
-            if (!String.valueOf(damaged.getMessage()).startsWith("offset ")) throw damaged;
+        } catch (RdbFormatException corrupt) {
+            if (!String.valueOf(corrupt.getMessage()).startsWith("offset ")) throw corrupt;
             return false;
         }
     }

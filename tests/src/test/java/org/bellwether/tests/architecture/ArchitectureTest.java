@@ -336,10 +336,10 @@ class ArchitectureTest {
         assertEquals(Set.of(), forbidden);
     }
 
-    /// @param folder of each Maven module
-    private static List<Path> sourceFiles(String folder) throws IOException {
+    /// @param directory of each Maven module
+    private static List<Path> sourceFiles(String dir) throws IOException {
         var files = new ArrayList<Path>();
-        for (var directory : MavenModules.directories(folder)) {
+        for (var directory : MavenModules.directories(dir)) {
             try (var all = Files.walk(directory)) {
                 all.filter(file -> file.toString().endsWith(".java")
                         && !file.endsWith("package-info.java")).forEach(files::add);

@@ -35,7 +35,7 @@ class VocabularyTest {
             // This is the name of a JSON field.
             "UserChange.java", "rights", "AuditedChange.java", "rights",
             // These are the first lines of stored files.
-            "TablesOwner.java", "bellwether tables", "TablesFolder.java", "bellwether tables",
+            "TablesOwner.java", "bellwether tables", "TablesDirectory.java", "bellwether tables",
             // This is a recorded outcome of released rules.
             "LoggedCommands.java", "cluster's rules|new program");
 

@@ -182,16 +182,16 @@ class BackupHealthTest extends SingleNodeFixture {
     @Test
     void exitCodeFourLeavesTheScheduleAsItWas() throws Exception {
         try (var _ = start(1 << 30)) {
-            var folder = schedule(RARELY);
+            var directory = schedule(RARELY);
             bell(Exit.UNAVAILABLE, "backups schedule " + dir.resolve("typo"));
-            assertSays(folder + ", not encrypted", bell(Exit.OK, "backups"));
+            assertSays(directory + ", not encrypted", bell(Exit.OK, "backups"));
             assertFalse(bell(Exit.OK, "backups list").contains("gap"));
 
-            Files.move(folder, dir.resolve("away"));
+            Files.move(directory, dir.resolve("away"));
             assertSays("bell backups off --force", bell(Exit.UNAVAILABLE, "backups off"));
             assertSays("\"health\":\"failing\"", http("GET", "/v1/cluster"));
             assertSays("may lack the writes since", bell(Exit.OK, "backups off --force"));
-            assertSays("keeps trying", bell(Exit.NO, "backups schedule " + folder));
+            assertSays("keeps trying", bell(Exit.NO, "backups schedule " + directory));
         }
     }
 

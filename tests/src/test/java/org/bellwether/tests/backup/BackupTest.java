@@ -106,8 +106,9 @@ class BackupTest {
     @Test
     @Tag("long")
     void recoverCreatesANewClusterFromTheSurvivor() throws IOException {
-        var folder = dir.resolve("a").toString();
-        try (var node = BellProcess.start(with(addresses(0), "serve", "--new", "--dir", folder))) {
+        var directory = dir.resolve("a").toString();
+        try (var node = BellProcess
+                .start(with(addresses(0), "serve", "--new", "--dir", directory))) {
             node.awaitLine("serving");
             Typed.run(Exit.OK, "put", "key", "value", "--node", http(0));
             // A second voter, which is then lost, so that nothing can be committed.
@@ -118,19 +119,20 @@ class BackupTest {
                         () -> Typed.run(Exit.OK, "status", "--node", http(0)).lines()
                                 .filter(line -> line.contains(" yes ")).count() == 2);
             }
-            assertTrue(Typed.run(Exit.USAGE, "recover", "--force", "--dir", folder)
+            assertTrue(Typed.run(Exit.USAGE, "recover", "--force", "--dir", directory)
                     .contains("in use"));
         }
-        assertTrue(Typed.run(Exit.USAGE, "recover", "--dir", folder).contains("--force"));
+        assertTrue(Typed.run(Exit.USAGE, "recover", "--dir", directory).contains("--force"));
         var offline = dir.resolve("offline.backup").toString();
-        assertTrue(Typed.run(Exit.OK, "backup", offline, "--dir", folder).contains("1 keys"));
-        assertTrue(Typed.run(Exit.USAGE, "backup", dir.resolve("no/b").toString(), "--dir", folder)
-                .contains("no such file or directory"));
-        assertTrue(Typed.run(Exit.OK, "check", "--dir", folder).contains("no corruption"));
-        assertTrue(Typed.run(Exit.OK, "recover", "--force", "--dir", folder).contains("1 keys"));
-        assertTrue(Typed.run(Exit.OK, "recover", "--force", "--dir", folder).contains("1 keys"),
+        assertTrue(Typed.run(Exit.OK, "backup", offline, "--dir", directory).contains("1 keys"));
+        assertTrue(
+                Typed.run(Exit.USAGE, "backup", dir.resolve("no/b").toString(), "--dir", directory)
+                        .contains("no such file or directory"));
+        assertTrue(Typed.run(Exit.OK, "check", "--dir", directory).contains("no corruption"));
+        assertTrue(Typed.run(Exit.OK, "recover", "--force", "--dir", directory).contains("1 keys"));
+        assertTrue(Typed.run(Exit.OK, "recover", "--force", "--dir", directory).contains("1 keys"),
                 "a folder can be recovered again");
-        try (var node = BellProcess.start("serve", "--dir", folder)) {
+        try (var node = BellProcess.start("serve", "--dir", directory)) {
             node.awaitLine("serving");
             assertEquals("value", get(0, "key"));
             Typed.run(Exit.OK, "put", "key", "new", "--node", http(0));
@@ -140,15 +142,15 @@ class BackupTest {
     @Test
     @Tag("long")
     void backupDoesNotChangeAStoppedNode() throws IOException {
-        var folder = dir.resolve("a").toString();
+        var directory = dir.resolve("a").toString();
         try (var node = BellProcess.start(with(addresses(0), "serve", "--new", "--storage",
-                "memory", "--dir", folder))) {
+                "memory", "--dir", directory))) {
             node.awaitLine("serving");
             Typed.run(Exit.OK, "put", "key", "value", "--node", http(0));
         }
         var backup = dir.resolve("b.backup").toString();
-        assertTrue(Typed.run(Exit.OK, "backup", backup, "--dir", folder).contains("1 keys"));
-        try (var node = BellProcess.start("serve", "--dir", folder, "--storage", "memory")) {
+        assertTrue(Typed.run(Exit.OK, "backup", backup, "--dir", directory).contains("1 keys"));
+        try (var node = BellProcess.start("serve", "--dir", directory, "--storage", "memory")) {
             node.awaitLine("serving");
             assertEquals("value", get(0, "key"));
         }
@@ -192,8 +194,8 @@ class BackupTest {
         }
     }
 
-    private static Path snapshotIn(Path folder) throws IOException {
-        try (var files = Files.walk(folder.resolve("tables"))) {
+    private static Path snapshotIn(Path directory) throws IOException {
+        try (var files = Files.walk(directory.resolve("tables"))) {
             return files.filter(Files::isRegularFile)
                     .filter(file -> file.getFileName().toString().equals("tables")).findFirst()
                     .orElseThrow();
@@ -201,28 +203,29 @@ class BackupTest {
     }
 
     @Test
-    void checkReportsDamage() throws IOException {
-        var folder = dir.resolve("a");
+    void checkReportsCorruption() throws IOException {
+        var directory = dir.resolve("a");
         try (var node = BellProcess.start(with(addresses(0), "serve", "--new", "--dir",
-                folder.toString()))) {
+                directory.toString()))) {
             node.awaitLine("serving");
             Typed.run(Exit.OK, "put", "key", "value", "--node", http(0));
             assertTrue(
-                    Typed.run(Exit.USAGE, "check", "--dir", folder.toString()).contains("in use"));
+                    Typed.run(Exit.USAGE, "check", "--dir", directory.toString())
+                            .contains("in use"));
             node.signal("TERM");
             node.awaitExit();
         }
-        var segment = folder.resolve("log/log-00000000000000000001");
+        var segment = directory.resolve("log/log-00000000000000000001");
         var bytes = Files.readAllBytes(segment);
         bytes[200] ^= 1;
         Files.write(segment, bytes);
-        var said = Typed.run(Exit.NO, "check", "--dir", folder.toString());
+        var said = Typed.run(Exit.NO, "check", "--dir", directory.toString());
         assertTrue(said.contains("log/log-00000000000000000001, offset"), said);
     }
 
     @Test
     @Tag("long")
-    void fullDiskIsNotReportedAsADamagedBackup() throws IOException, InterruptedException {
+    void fullDiskIsNotReportedAsACorruptBackup() throws IOException, InterruptedException {
         var disk = new SmallDisk(Files.createDirectory(dir.resolve("small")));
         disk.require();
         var backup = dir.resolve("b.backup");
@@ -250,7 +253,7 @@ class BackupTest {
     }
 
     @Test
-    void damagedBackupIsRefusedAndLeavesNoFiles() throws IOException {
+    void corruptBackupIsRefusedAndLeavesNoFiles() throws IOException {
         var backup = dir.resolve("b.backup");
         try (var node = BellProcess.start(with(addresses(0), "serve", "--new", "--dir",
                 dir.resolve("a").toString()))) {

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +36,7 @@ class ForkedBackupsTest extends SingleNodeFixture {
             writeMany("original", 30);
         }
         before = objects(".*");
-        Folders.delete(node);
+        Directories.delete(node);
         Files.move(snapshot, node);
         away = Files.move(backups, dir.resolve("away"));
     }

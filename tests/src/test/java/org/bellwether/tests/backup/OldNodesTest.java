@@ -22,7 +22,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.Bootstrap;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

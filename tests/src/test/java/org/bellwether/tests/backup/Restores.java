@@ -72,15 +72,16 @@ public final class Restores {
     /// Restores into both kinds of storage in turn, and gives a client of the new node to the check.
     public void check(Consumer<Jedis> check, String... more) throws StartException {
         int port = Ports.row(3);
-        var folder = dir.resolve("restored" + ++count);
+        var directory = dir.resolve("restored" + ++count);
         var storage = count % 2 == 0 ? StorageKind.ROCKSDB : StorageKind.MEMORY;
         var config = LocalServers
-                .config(folder, address(port), address(port + 1), address(port + 2))
+                .config(directory, address(port), address(port + 1), address(port + 2))
                 .withStorage(storage);
-        Typed.run(Exit.OK, Stream.of(List.of("restore", "--from", from, "--dir", folder.toString(),
-                "--storage", storage.label(), "--http", address(port).toString(), "--peer",
-                address(port + 1).toString()), options, List.of(more))
-                .flatMap(List::stream).toArray(String[]::new));
+        Typed.run(Exit.OK,
+                Stream.of(List.of("restore", "--from", from, "--dir", directory.toString(),
+                        "--storage", storage.label(), "--http", address(port).toString(), "--peer",
+                        address(port + 1).toString()), options, List.of(more))
+                        .flatMap(List::stream).toArray(String[]::new));
         try (var _ = LocalServers.startExisting(config);
                 var client = new Jedis("127.0.0.1", port + 2, Await.TIMEOUT_MILLIS)) {
             Typed.run(Exit.NO, "backups", "--node", address(port).toString());

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
-/// Three node processes upload to a folder or to SeaweedFS, while nodes are killed and connections break.
+/// Three node processes upload to a directory or to SeaweedFS, while nodes are killed and connections break.
 @Tag("long")
 @Timeout(600)
 class ScheduledBackupsTest {
@@ -98,9 +98,9 @@ class ScheduledBackupsTest {
     }
 
     @Test
-    void tenMomentsComeBackFromAFolder() throws Exception {
-        var folder = Files.createDirectory(dir.resolve("backups")).toString();
-        restoreMoments(folder, new Restores(dir, folder), "");
+    void tenMomentsComeBackFromADirectory() throws Exception {
+        var directory = Files.createDirectory(dir.resolve("backups")).toString();
+        restoreMoments(directory, new Restores(dir, directory), "");
     }
 
     @Test
@@ -189,21 +189,23 @@ class ScheduledBackupsTest {
 
     @Test
     void aScheduleThatFailsLeavesTheOneThatWorks() throws Exception {
-        var folder = Files.createDirectory(dir.resolve("backups")).toString();
-        Typed.run(Exit.OK, withNodes("backups schedule " + folder + " --every 6h"));
-        var said = Typed.run(Exit.UNAVAILABLE, withNodes("backups schedule " + folder + "-typo"));
+        var directory = Files.createDirectory(dir.resolve("backups")).toString();
+        Typed.run(Exit.OK, withNodes("backups schedule " + directory + " --every 6h"));
+        var said = Typed.run(Exit.UNAVAILABLE,
+                withNodes("backups schedule " + directory + "-typo"));
         assertTrue(said.contains("the earlier schedule is in effect again"), said);
         var shown = Typed.run(Exit.OK, withNodes("backups now"));
         assertTrue(shown.contains("last checked backup"), shown);
-        assertTrue(Typed.run(Exit.OK, withNodes("backups")).contains(folder + ", not encrypted"));
+        assertTrue(
+                Typed.run(Exit.OK, withNodes("backups")).contains(directory + ", not encrypted"));
     }
 
     @Test
     void newLeadersNeitherSkipNorRepeatABackup() throws Exception {
-        var folder = Files.createDirectory(dir.resolve("backups")).toString();
-        var restores = new Restores(dir, folder);
+        var directory = Files.createDirectory(dir.resolve("backups")).toString();
+        var restores = new Restores(dir, directory);
         long everyMillis = 12_000;
-        Typed.run(Exit.OK, withNodes("backups schedule " + folder + " --every 12s"));
+        Typed.run(Exit.OK, withNodes("backups schedule " + directory + " --every 12s"));
         while (restores.listing().checked().size() < 4)
             replace(random.nextBoolean() ? awaitUploader() : cluster.awaitLeader(cluster.nodes()));
         var turns = restores.listing().checked().stream()
@@ -215,8 +217,8 @@ class ScheduledBackupsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void stoppedClusterHasUploadedEveryAcknowledgedWrite(boolean atOnce) throws Exception {
-        var folder = Files.createDirectory(dir.resolve("backups")).toString();
-        Typed.run(Exit.OK, withNodes("backups schedule " + folder + " --log-every 1h"));
+        var directory = Files.createDirectory(dir.resolve("backups")).toString();
+        Typed.run(Exit.OK, withNodes("backups schedule " + directory + " --log-every 1h"));
         int uploader = awaitUploader();
         var acknowledged = new AtomicInteger();
         var writers = cluster.nodes().stream().map(cluster::resp)
@@ -233,23 +235,24 @@ class ScheduledBackupsTest {
         }
         for (var writer : writers)
             writer.join();
-        new Restores(dir, folder).checkCount(acknowledged);
+        new Restores(dir, directory).checkCount(acknowledged);
     }
 
     @Test
     void devOpensAMoment() throws Exception {
-        var folder = Files.createDirectory(dir.resolve("backups")).toString();
-        Typed.run(Exit.OK, withNodes("backups schedule " + folder + " --log-every 1s --keep 1d"));
+        var directory = Files.createDirectory(dir.resolve("backups")).toString();
+        Typed.run(Exit.OK,
+                withNodes("backups schedule " + directory + " --log-every 1s --keep 1d"));
         Instant before;
         try (var client = connect()) {
             client.set("key", "value");
             before = Restores.now();
             client.flushAll();
         }
-        new Restores(dir, folder).awaitArchived(before);
+        new Restores(dir, directory).awaitArchived(before);
         Files.createDirectories(dir.resolve("dev/n2"));
         int port = Ports.row(13);
-        try (var dev = BellProcess.start("dev", "--from", folder, "--at", before.toString(),
+        try (var dev = BellProcess.start("dev", "--from", directory, "--at", before.toString(),
                 "--hold-expiry", "--fresh",
                 "--dir", dir + "/dev", "--resp-port", "" + port, "--http-port", "" + (port + 11),
                 "--peer-port", "" + (port + 12))) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/// One node in the process of the test uploads to a folder.
+/// One node in the process of the test uploads to a directory.
 @Timeout(300)
 @Tag("integration")
 class SingleNodeBackupsTest extends SingleNodeFixture {
@@ -79,15 +79,15 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
     @ParameterizedTest
     @Tag("long")
     @CsvSource({"48, false", "160, true"})
-    void writesGoOnWithoutTheFolder(int mebibytes, boolean leavesGap) throws Exception {
+    void writesGoOnWithoutTheDirectory(int mebibytes, boolean leavesGap) throws Exception {
         try (var _ = start(64 << 20); var client = connect()) {
-            var folder = schedule("--keep 1d");
-            var restores = new Restores(dir, folder.toString());
-            var away = Files.move(folder, dir.resolve("away"));
+            var directory = schedule("--keep 1d");
+            var restores = new Restores(dir, directory.toString());
+            var away = Files.move(directory, dir.resolve("away"));
             client.set("count", "0");
             Await.until("the warning",
                     () -> bell(Exit.OK, "status").contains("warning: backups fail"));
-            assertSays("there is no directory " + folder, bell(Exit.NO, "backups"));
+            assertSays("there is no directory " + directory, bell(Exit.NO, "backups"));
             assertSays("rdb_last_bgsave_status:err", client.info("persistence"));
             var during = Restores.now();
             for (int i = 0; i < 2 * mebibytes; i++)
@@ -96,7 +96,7 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
             if (leavesGap)
                 Await.until("the compaction", () -> Files.exists(dir.resolve("n1/log/base")));
 
-            Files.move(away, folder);
+            Files.move(away, directory);
             awaitHealthy();
             var after = Restores.now();
             client.incr("count");

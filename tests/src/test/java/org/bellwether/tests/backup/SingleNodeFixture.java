@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
@@ -31,16 +31,16 @@ abstract class SingleNodeFixture {
     Path dir;
 
     Server start(long logBytesMax) throws StartException {
-        var folder = dir.resolve("n1");
+        var directory = dir.resolve("n1");
         var http = Restores.address(port);
         var peer = Restores.address(port + 1);
-        var usual = LocalServers.config(folder, http, peer, Restores.address(port + 2))
+        var usual = LocalServers.config(directory, http, peer, Restores.address(port + 2))
                 .withStorage(StorageKind.MEMORY).withRespFlush();
         var eager = new MaintenanceConfig(1 << 20, Duration.ofMillis(200), 0, Duration.ZERO,
                 logBytesMax,
                 Duration.ofSeconds(1), 128 << 10, 0);
         return LocalServers.startSingle(
-                new ServerConfig(folder, usual.endpoints(), usual.security(), usual.storage(),
+                new ServerConfig(directory, usual.endpoints(), usual.security(), usual.storage(),
                         usual.memory(), usual.cluster(), eager, usual.limits(), usual.placement()));
     }
 
@@ -57,11 +57,11 @@ abstract class SingleNodeFixture {
     }
 
     Path schedule(String options) throws IOException {
-        var folder = Files.createDirectories(dir.resolve("backups"));
+        var directory = Files.createDirectories(dir.resolve("backups"));
         assertSays("last checked backup",
-                bell(Exit.OK, "backups schedule " + folder
+                bell(Exit.OK, "backups schedule " + directory
                         + (options.contains("--log-every") ? " " : " --log-every 1s ") + options));
-        return folder;
+        return directory;
     }
 
     void awaitHealthy() {
@@ -91,7 +91,7 @@ abstract class SingleNodeFixture {
         var said = Typed.run(exitCode, "restore --from %s/backups --dir %s --storage memory %s"
                 .formatted(dir, into, options).strip().split(" +", -1));
         assertEquals(exitCode == Exit.OK, Files.exists(into), said);
-        Folders.delete(into);
+        Directories.delete(into);
         return said;
     }
 

@@ -71,7 +71,7 @@ class DevTest {
 
     @Test
     @Tag("long")
-    void secondDevOnSameFolderOrPortsIsRefused(@TempDir Path dir) {
+    void secondDevOnSameDirectoryOrPortsIsRefused(@TempDir Path dir) {
         try (var dev = dev(dir.resolve("a"), "--nodes", "1")) {
             dev.awaitLine("ready");
             try (var second = dev(dir.resolve("a"))) {

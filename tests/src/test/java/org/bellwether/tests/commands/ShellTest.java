@@ -134,8 +134,8 @@ class ShellTest {
     void closedInputIsRefused() {
         var said = expect(Exit.USAGE, typed("exec \"$@\" <&-", "put", "nothing", "-"));
         assertTrue(said.contains("it is closed"), said);
-        var folder = expect(Exit.USAGE, typed("exec \"$@\" < /", "put", "nothing", "-"));
-        assertTrue(folder.contains("Is a directory"), folder);
+        var directory = expect(Exit.USAGE, typed("exec \"$@\" < /", "put", "nothing", "-"));
+        assertTrue(directory.contains("Is a directory"), directory);
         Typed.run(Exit.NO, "get", "nothing", "--node", http);
         expect(Exit.OK, typed("exec \"$@\" < /dev/null", "put", "nothing", "-"));
     }

@@ -32,7 +32,7 @@ class BannersTest extends InBrowser {
                 var server = LocalServers
                         .startSingle(nodes.config(1).withScrubEvery(Duration.ofMillis(200)))) {
             open(server.http());
-            var ballot = nodes.folder(1).resolve("log/ballot");
+            var ballot = nodes.directory(1).resolve("log/ballot");
             var moved = Files.move(ballot, dir.resolve("ballot"));
             browser.await(VERDICT, "n1 has found corruption.");
             browser.await(".nodes", "corrupt file");
@@ -100,7 +100,7 @@ class BannersTest extends InBrowser {
             var node = "--node=" + nodes.http(1);
             Typed.run(Exit.OK, "secure", "--timeout=60s", node);
             Await.until("the login of the node",
-                    () -> Files.exists(nodes.folder(1).resolve("node.http")));
+                    () -> Files.exists(nodes.directory(1).resolve("node.http")));
             Typed.run(Exit.OK, "secure", "--require", "--timeout=60s", node);
 
             browser.await(".contact", "The cluster requires TLS.");

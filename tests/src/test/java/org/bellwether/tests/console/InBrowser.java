@@ -96,7 +96,7 @@ abstract class InBrowser {
 
     /// @param selector of the part that the pictures must show
     void lookAt(String name, String selector) throws IOException {
-        var folder = Files.createDirectories(Path.of("target", "screenshots"));
+        var directory = Files.createDirectories(Path.of("target", "screenshots"));
         for (int width : List.of(390, 1200)) {
             browser.resize(width, 800);
             Await.until(name + " to fit " + width + " pixels", () -> browser
@@ -107,7 +107,7 @@ abstract class InBrowser {
                 browser.evaluate("Promise.allSettled(document.getAnimations()"
                         + ".filter(each => each instanceof CSSTransition).map(each => each.finished))");
                 assertEquals("", browser.evaluate(PALE_TAGS), scheme);
-                Files.write(folder.resolve(name + "-" + scheme + "-" + width + ".png"),
+                Files.write(directory.resolve(name + "-" + scheme + "-" + width + ".png"),
                         browser.screenshot());
             }
         }

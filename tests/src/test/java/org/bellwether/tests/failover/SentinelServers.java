@@ -80,8 +80,8 @@ final class SentinelServers implements ReplicatedServers {
 
     private void start(int port, String settings, String... options) {
         try {
-            var folder = Files.createDirectories(dir.resolve("redis-" + port));
-            var file = Files.writeString(folder.resolve("redis.conf"),
+            var directory = Files.createDirectories(dir.resolve("redis-" + port));
+            var file = Files.writeString(directory.resolve("redis.conf"),
                     """
                             bind 127.0.0.1
                             port %d
@@ -95,7 +95,7 @@ final class SentinelServers implements ReplicatedServers {
                             dir "%s"
                             %s
                             """.formatted(checkPort(port), port, caFile(), keyFile(), caFile(),
-                            USER, PASSWORD, folder,
+                            USER, PASSWORD, directory,
                             settings));
             byPort.put(port, BellProcess.startAs(disks.wrapper(), Stream
                     .concat(Stream.of("redis-server", file.toString()), Stream.of(options))

@@ -48,7 +48,7 @@ final class BadBlock {
         this.cluster = cluster;
         this.node = node;
         this.metBy = metBy;
-        this.tables = cluster.folder(node).resolve("tables");
+        this.tables = cluster.directory(node).resolve("tables");
         this.file = tables;
     }
 
@@ -111,10 +111,10 @@ final class BadBlock {
     }
 
     /// Checks the directory of the node that was killed at this point.
-    void expectDamagedOrCompleteTables(KillPoint point) throws IOException {
+    void expectCorruptOrCompleteTables(KillPoint point) throws IOException {
         if (point.compareTo(KillPoint.REPAIR_ACTIVE_NOTHING_DELETED) <= 0)
             assertEquals(point == KillPoint.REPAIR_ACTIVE_NOTHING_DELETED, isReplaced());
-        var dir = cluster.folder(node).toString();
+        var dir = cluster.directory(node).toString();
         if (isReplaced()) {
             Typed.run(Exit.OK, "check", "--dir", dir);
             return;
@@ -122,7 +122,7 @@ final class BadBlock {
         assertEquals(tableFiles, list(file.resolveSibling(""), ".sst"), point::toString);
         var found = Typed.run(Exit.NO, "check", "--dir", dir);
         assertTrue(found.contains(file.getFileName().toString()), found);
-        // Damaged tables, new ones and the placeholder. Each start removes what a kill has left.
+        // Corrupt tables, new ones and the placeholder. Each start removes what a kill has left.
         if (point == KillPoint.REPAIR_PART_STORED || point == KillPoint.REPAIR_INSTALLED)
             assertEquals(metBy == MetBy.READ ? 2 : 3, states().size(), point::toString);
     }

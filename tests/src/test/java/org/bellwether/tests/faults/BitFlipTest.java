@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Single bits flip on the disk of one of three voters while it is down: in its vote, in its log, or in the file that
-/// names its tables. The node recovers the data, or reports the damage and does not start. The others continue.
+/// names its tables. The node recovers the data, or reports the corruption and does not start. The others continue.
 @Tag("long")
 class BitFlipTest {
     private static final long SEED = 20_261_126;
@@ -63,7 +63,7 @@ class BitFlipTest {
     void eitherCopyOfTheBallotIsEnough() throws Exception {
         try (var cluster = new TestCluster(dir); var traffic = traffic(cluster, 1)) {
             int voter = voter(cluster);
-            var ballot = cluster.folder(voter).resolve("log/ballot");
+            var ballot = cluster.directory(voter).resolve("log/ballot");
             for (int copy = 0; copy < COPIES; copy++) {
                 for (int i = 0; i < 2; i++) {
                     cluster.stop(voter);
@@ -94,10 +94,10 @@ class BitFlipTest {
     }
 
     @Test
-    void nodeDoesNotStartIfBothCopiesOfTheBallotAreDamaged() throws Exception {
+    void nodeDoesNotStartIfBothCopiesOfTheBallotAreCorrupt() throws Exception {
         try (var cluster = new TestCluster(dir); var traffic = traffic(cluster, 2)) {
             int voter = voter(cluster);
-            var ballot = cluster.folder(voter).resolve("log/ballot");
+            var ballot = cluster.directory(voter).resolve("log/ballot");
             cluster.stop(voter);
             var before = Files.readAllBytes(ballot);
             for (int i = 0; i < 2; i++) {
@@ -114,12 +114,12 @@ class BitFlipTest {
         }
     }
 
-    /// The ballot is undamaged but old, as in a copy of the folder from before an election.
+    /// The ballot is intact but old, as in a copy of the directory from before an election.
     @Test
     void ballotOlderThanTheLogIsRefused() throws Exception {
         try (var cluster = new TestCluster(dir); var traffic = traffic(cluster, 3)) {
             int voter = voter(cluster);
-            var ballot = cluster.folder(voter).resolve("log/ballot");
+            var ballot = cluster.directory(voter).resolve("log/ballot");
             cluster.stop(voter);
             var old = Files.readAllBytes(ballot);
             cluster.start(voter);
@@ -145,7 +145,7 @@ class BitFlipTest {
             int voter = voter(cluster);
             traffic.awaitAcknowledged(20 * SOME, cluster.nodes());
             cluster.stop(voter);
-            var log = cluster.folder(voter).resolve("log");
+            var log = cluster.directory(voter).resolve("log");
             // After a clean stop, the ballot contains the end of the log, which has one segment.
             int end = (int) ByteBuffer.wrap(Files.readAllBytes(log.resolve("ballot")))
                     .getLong(SYNCED_AT);
@@ -171,7 +171,7 @@ class BitFlipTest {
     void tablesAreReplacedIfTheFileThatNamesThemIsCorrupt() throws Exception {
         try (var cluster = new TestCluster(dir); var traffic = traffic(cluster, 5)) {
             int voter = voter(cluster);
-            var active = cluster.folder(voter).resolve("tables/active");
+            var active = cluster.directory(voter).resolve("tables/active");
             for (int i = 0; i < 2; i++) {
                 traffic.awaitAcknowledged(20 * SOME, cluster.nodes());
                 cluster.stop(voter);
@@ -233,7 +233,8 @@ class BitFlipTest {
     private static String expectRefusal(TestCluster cluster, int node, Path file, String reason)
             throws IOException {
         var before = Files.readAllBytes(file);
-        try (var refused = BellProcess.start("serve", "--dir", cluster.folder(node).toString())) {
+        try (var refused = BellProcess.start("serve", "--dir",
+                cluster.directory(node).toString())) {
             assertEquals(Exit.USAGE, refused.awaitExit(), refused::text);
             assertTrue(refused.text().contains(reason), refused::text);
             assertFalse(refused.text().contains("serving"), refused::text);
@@ -244,7 +245,7 @@ class BitFlipTest {
     }
 
     private static void expectFound(TestCluster cluster, int node, String where) {
-        var said = Typed.run(Exit.NO, "check", "--dir", cluster.folder(node).toString());
+        var said = Typed.run(Exit.NO, "check", "--dir", cluster.directory(node).toString());
         assertTrue(said.contains(where), said);
     }
 }

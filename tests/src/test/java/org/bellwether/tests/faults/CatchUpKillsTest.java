@@ -42,7 +42,7 @@ class CatchUpKillsTest {
             int leader = cluster.awaitLeader(FOUNDERS);
             try (var _ = new Filling(cluster, leader)) {
                 Await.until("compacted logs", () -> FOUNDERS.stream().allMatch(
-                        node -> Files.exists(cluster.folder(node).resolve("log/base"))));
+                        node -> Files.exists(cluster.directory(node).resolve("log/base"))));
             }
             killNewNode(cluster, traffic, 4);
             killSendingLeader(cluster, traffic, 5);
@@ -148,7 +148,7 @@ class CatchUpKillsTest {
 
     /// Whether no snapshot is installed yet: the log still has its first base.
     private static boolean isCopying(TestCluster cluster, int newNode) {
-        return !Files.exists(cluster.folder(newNode).resolve("log/base"));
+        return !Files.exists(cluster.directory(newNode).resolve("log/base"));
     }
 
     /// Waits until the new node has caught up, and removes it.

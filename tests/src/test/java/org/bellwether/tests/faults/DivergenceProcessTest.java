@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.server.TamperedFolder;
+import org.bellwether.server.TamperedDirectory;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.history.Traffic;
@@ -29,7 +29,7 @@ class DivergenceProcessTest {
                 Typed.run(Exit.OK, "put", "key" + (10 + i), "value", "--node",
                         cluster.http(1).toString());
             cluster.kill(3);
-            TamperedFolder.misapply(cluster.folder(3), "key17", "other");
+            TamperedDirectory.misapply(cluster.directory(3), "key17", "other");
             try (var traffic = new Traffic(cluster, 12)) {
                 cluster.start(3);
                 Await.until("the repair",
@@ -41,7 +41,7 @@ class DivergenceProcessTest {
             assertTrue(said.contains("they diverged in entries 1 to"), said);
             var same = Typed.run(Exit.OK, "verify", "--node", cluster.http(1).toString());
             assertTrue(same.contains("3 nodes have the same data"), same);
-            try (var kept = Files.list(cluster.folder(3).resolve("evidence"))) {
+            try (var kept = Files.list(cluster.directory(3).resolve("evidence"))) {
                 var file = kept.findFirst().orElseThrow();
                 var checked = Typed.run(Exit.OK, "backup", "--check", file.toString());
                 assertTrue(checked.contains("keys"), checked);

@@ -62,9 +62,9 @@ class FullDiskTest {
 
     private void fillDiskAndRecover(int laterWrites) throws Exception {
         var disk = new SmallDisk(dir);
-        var folder = dir.resolve("n1").toString();
+        var directory = dir.resolve("n1").toString();
         var value = "v".repeat(VALUE_BYTES);
-        try (var node = BellProcess.startIn(disk.before(), "serve", "--new", "--dir", folder,
+        try (var node = BellProcess.startIn(disk.before(), "serve", "--new", "--dir", directory,
                 "--http",
                 "127.0.0.1:" + port, "--peer", "127.0.0.1:" + (port + 1))) {
             node.awaitLine("serving");

@@ -142,7 +142,8 @@ class KillPointsTest {
             cluster.kill(away);
             try (var _ = new Filling(cluster, leader)) {
                 Await.until("compacted logs", () -> cluster.others(away).stream()
-                        .allMatch(node -> Files.exists(cluster.folder(node).resolve("log/base"))));
+                        .allMatch(
+                                node -> Files.exists(cluster.directory(node).resolve("log/base"))));
             }
             int sender = cluster.awaitLeader(cluster.others(away));
             try (var there = cluster.arm(sender, points.getFirst())) {
@@ -185,7 +186,7 @@ class KillPointsTest {
             var points = Scenario.REJOINING.points();
             mark(cluster, points.getFirst());
             cluster.kill(3);
-            Files.delete(cluster.folder(3).resolve("log/ballot"));
+            Files.delete(cluster.directory(3).resolve("log/ballot"));
             for (var point : points) {
                 try (var there = cluster.joinArmed(3, "n3", point)) {
                     there.awaitThere();
@@ -199,7 +200,7 @@ class KillPointsTest {
             Await.until("the old node to go", () -> hasMembers(cluster, "n1", "n2", "n3"));
             expectMark(cluster, 3, points.getFirst());
             cluster.expectEqualTables();
-            assertTrue(Files.exists(cluster.folder(3).resolve("set-aside/tables/active")));
+            assertTrue(Files.exists(cluster.directory(3).resolve("set-aside/tables/active")));
         }
     }
 
@@ -224,7 +225,7 @@ class KillPointsTest {
                     block.create();
                 }
                 killDuringRepair(cluster, traffic, block, point);
-                block.expectDamagedOrCompleteTables(point);
+                block.expectCorruptOrCompleteTables(point);
             }
             block.startUntilHealed();
             expectHealthy(cluster, traffic, points.getFirst());
@@ -238,7 +239,7 @@ class KillPointsTest {
             KillPoint point) throws IOException {
         boolean reapplies = point == KillPoint.REAPPLYING_BEGINS || point == KillPoint.REAPPLYING;
         // The earlier points come before the halt, or are on the way to it.
-        if (point.compareTo(KillPoint.DAMAGE_NOTE_NOT_SYNCED) > 0) block.haltIfDue();
+        if (point.compareTo(KillPoint.CORRUPTION_NOTE_NOT_SYNCED) > 0) block.haltIfDue();
         try (var there = cluster.startArmed(block.node,
                 reapplies ? KillPoint.REPAIR_PART_STORED : point)) {
             block.meetUntil(there);

@@ -28,12 +28,12 @@ class LaggingReplicaTest {
     }
 
     private static boolean hasBase(TestCluster cluster, int node) {
-        return Files.exists(cluster.folder(node).resolve("log/base"));
+        return Files.exists(cluster.directory(node).resolve("log/base"));
     }
 
     /// The number of saved states. It is above 1 only while a snapshot is received, or before the old state is deleted.
     private static long states(TestCluster cluster, int node) {
-        try (var files = Files.list(cluster.folder(node).resolve("tables"))) {
+        try (var files = Files.list(cluster.directory(node).resolve("tables"))) {
             return files.filter(file -> file.getFileName().toString().startsWith("state-"))
                     .count();
         } catch (IOException notYet) {

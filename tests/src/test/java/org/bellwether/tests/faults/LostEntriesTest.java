@@ -11,7 +11,7 @@ import java.util.List;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.TestCluster;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two of three nodes have lost acknowledged entries: one was down, the other was started from an old copy of its
-/// folder. The third has them all, and stops instead of truncating them.
+/// directory. The third has them all, and stops instead of truncating them.
 class LostEntriesTest {
     private static final int WRITES = 30;
 
@@ -35,7 +35,7 @@ class LostEntriesTest {
             cluster.awaitLeader(cluster.nodes());
             cluster.stop(3);
             cluster.stop(1);
-            copy(cluster.folder(1), copy);
+            copy(cluster.directory(1), copy);
             cluster.start(1);
             cluster.awaitLeader(List.of(1, 2));
             for (int i = 0; i < WRITES; i++) {
@@ -44,20 +44,20 @@ class LostEntriesTest {
             }
             long term = cluster.status(2).term();
             cluster.killAll();
-            Folders.delete(cluster.folder(1));
-            copy(copy, cluster.folder(1));
+            Directories.delete(cluster.directory(1));
+            copy(copy, cluster.directory(1));
             cluster.start(1);
             cluster.start(3);
             skipTerm(term, cluster);
             try (var witness = BellProcess.start("serve", "--dir",
-                    cluster.folder(2).toString())) {
+                    cluster.directory(2).toString())) {
                 assertEquals(Exit.HALTED, witness.awaitExit(), witness::text);
                 var said = witness.text();
                 assertTrue(said.contains("the node halted: the leader has lost entries "), said);
                 assertTrue(said.contains("keep this directory"), said);
                 assertFalse(said.contains("Exception"), said);
             }
-            try (var again = BellProcess.start("serve", "--dir", cluster.folder(2).toString(),
+            try (var again = BellProcess.start("serve", "--dir", cluster.directory(2).toString(),
                     "--rejoin", "--join", cluster.http(1).toString())) {
                 assertEquals(Exit.USAGE, again.awaitExit(), again::text);
                 assertTrue(again.text().contains("keep this directory"), again::text);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Bits flip in the table files of a stopped node. It reports or refuses damaged data, and never serves it.
+/// Bits flip in the table files of a stopped node. It reports or refuses corrupt data, and never serves it.
 @Tag("integration")
 class RottenDiskTest {
     private static final int KEYS = 60;
@@ -47,8 +47,8 @@ class RottenDiskTest {
                 .timeout(Duration.ofSeconds(10));
     }
 
-    private static List<Path> tables(Path folder) throws IOException {
-        try (var files = Files.walk(folder.resolve("tables"))) {
+    private static List<Path> tables(Path directory) throws IOException {
+        try (var files = Files.walk(directory.resolve("tables"))) {
             return files.filter(file -> file.toString().endsWith(".sst")).toList();
         }
     }
@@ -56,8 +56,8 @@ class RottenDiskTest {
     @Test
     @Tag("long")
     void flippedBitsAreDetectedAndNeverServed() throws Exception {
-        var folder = dir.resolve("n1");
-        try (var node = BellProcess.start("serve", "--new", "--dir", folder.toString(), "--http",
+        var directory = dir.resolve("n1");
+        try (var node = BellProcess.start("serve", "--new", "--dir", directory.toString(), "--http",
                 "127.0.0.1:" + port, "--peer", "127.0.0.1:" + (port + 1), "--log-keep", "0",
                 "--log-keep-time", "0s")) {
             node.awaitLine("serving");
@@ -66,12 +66,12 @@ class RottenDiskTest {
                 assertTrue(HTTP.send(put).statusCode() < 300);
             }
             Await.until("a compacted log",
-                    () -> Files.exists(folder.resolve("log/base")));
+                    () -> Files.exists(directory.resolve("log/base")));
             node.signal("TERM");
             node.awaitExit();
         }
-        assertFalse(tables(folder).isEmpty());
-        for (var file : tables(folder)) {
+        assertFalse(tables(directory).isEmpty());
+        for (var file : tables(directory)) {
             var bytes = Files.readAllBytes(file);
             // In every tenth value from the second on. The first can share its block with the
             // metadata, whose corruption already stops the start.
@@ -80,9 +80,9 @@ class RottenDiskTest {
                 bytes[at] ^= 4;
             Files.write(file, bytes);
         }
-        var found = Typed.run(Exit.NO, "check", "--dir", folder.toString());
+        var found = Typed.run(Exit.NO, "check", "--dir", directory.toString());
         assertTrue(found.contains("tables/") && found.contains(".sst"), found);
-        try (var node = BellProcess.start("serve", "--dir", folder.toString())) {
+        try (var node = BellProcess.start("serve", "--dir", directory.toString())) {
             node.awaitLine("serving");
             int told = readAll();
             assertTrue(told > 0, "the node read damaged data without an error");
@@ -141,13 +141,13 @@ class RottenDiskTest {
     /// RocksDB writes files in the background, and reports errors there only on request.
     @Test
     void backgroundErrorHaltsTheNodeWithTheReason() throws Exception {
-        var folder = dir.resolve("n1");
-        try (var node = BellProcess.start("serve", "--new", "--dir", folder.toString(), "--http",
+        var directory = dir.resolve("n1");
+        try (var node = BellProcess.start("serve", "--new", "--dir", directory.toString(), "--http",
                 "127.0.0.1:" + port, "--peer", "127.0.0.1:" + (port + 1))) {
             node.awaitLine("serving");
             var put = key(0).PUT(BodyPublishers.ofString(value(0)));
             assertEquals(201, HTTP.send(put).statusCode());
-            try (var states = Files.list(folder.resolve("tables"))) {
+            try (var states = Files.list(directory.resolve("tables"))) {
                 var state = states.filter(each -> each.getFileName().toString()
                         .startsWith("state-")).findFirst().orElseThrow();
                 Files.move(state, dir.resolve("elsewhere"));
@@ -157,7 +157,7 @@ class RottenDiskTest {
                 key++;
             assertEquals(Exit.HALTED, node.awaitExit(), node::text);
             expectReason(node, "IOError", ".sst: No such file");
-            // The data is not damaged, so the message must not suggest to delete it.
+            // The data is not corrupt, so the message must not suggest to delete it.
             assertTrue(node.text().contains("correct the cause, and start the node again"),
                     node::text);
             assertFalse(node.text().contains("replaces its data"), node::text);

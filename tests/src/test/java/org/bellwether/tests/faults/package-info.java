@@ -1,4 +1,4 @@
-/// Clusters of processes under kills, full disks and damaged files.
+/// Clusters of processes under kills, full disks and corrupt files.
 @NullMarked
 package org.bellwether.tests.faults;
 

@@ -40,7 +40,7 @@ import org.rocksdb.util.Environment;
 ///
 /// These processes live only for seconds, so their start matters most. They use only the quick compiler, an unpacked
 /// native library of RocksDB, and a JVM cache of loaded classes. The first test that needs it trains the cache with a
-/// node. The JVM caches only classes from jars, so each folder of classes is packed into one. It caches no class that was
+/// node. The JVM caches only classes from jars, so each directory of classes is packed into one. It caches no class that was
 /// compiled for Java 5, so those of picocli are converted; that saves a third of the processor time of a short command.
 public final class BellProgram {
     public static final String MAIN_CLASS = "org.bellwether.cli.Bell";
@@ -58,7 +58,7 @@ public final class BellProgram {
     private static final Duration CACHE_TIMEOUT = Duration.ofMinutes(10);
     /// `mvn verify` starts too few processes for the training to pay off. A JVM ignores a missing cache.
     private static final boolean USES_CACHE = Boolean.getBoolean("bellwether.test.aot");
-    private static final String FOLDERS = "program-";
+    private static final String DIRECTORIES = "program-";
     private static final int CLASS_MAGIC = 0xCAFEBABE;
     /// The lower byte of the version in a class file.
     private static final int VERSION_AT = 7;
@@ -74,13 +74,13 @@ public final class BellProgram {
                 List.of("-XX:-AOTClassLinking"));
     }
 
-    private final Path folder;
+    private final Path directory;
     private final Path cache;
 
-    /// @param folder contains the jars, the native library and the cache
-    private BellProgram(Path folder, String cache) {
-        this.folder = folder;
-        this.cache = folder.resolve(cache);
+    /// @param directory contains the jars, the native library and the cache
+    private BellProgram(Path directory, String cache) {
+        this.directory = directory;
+        this.cache = directory.resolve(cache);
     }
 
     /// Returns the JVM options and the main class.
@@ -107,7 +107,7 @@ public final class BellProgram {
 
     private List<String> flags() {
         return Stream.of(QUICK, SocketSetup.jvmFlags(),
-                List.of("-Djava.library.path=" + folder, "-XX:AOTCache=" + cache,
+                List.of("-Djava.library.path=" + directory, "-XX:AOTCache=" + cache,
                         // No warning at every start if the cache belongs to another JVM.
                         "-Xlog:aot=off", "-Xlog:cds=off"))
                 .flatMap(List::stream).toList();
@@ -122,13 +122,13 @@ public final class BellProgram {
     /// Returns the class path without the test classes.
     private static List<Path> entries() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                // An empty entry means the current folder, which holds the jars that are made here.
+                // An empty entry means the current directory, which holds the jars that are made here.
                 .filter(entry -> !entry.isEmpty()).map(entry -> Path.of(entry).toAbsolutePath())
                 .filter(entry -> !entry.endsWith("test-classes") && Files.exists(entry)).toList();
     }
 
     private Path jar(Path entry) {
-        return isPacked(entry) ? folder.resolve(entries().indexOf(entry) + ".jar") : entry;
+        return isPacked(entry) ? directory.resolve(entries().indexOf(entry) + ".jar") : entry;
     }
 
     private static boolean isPacked(Path entry) {
@@ -145,11 +145,11 @@ public final class BellProgram {
         try {
             Files.createDirectories(target);
             // Several test processes may start at the same time.
-            try (var lock = FileChannel.open(target.resolve(FOLDERS + "lock"),
+            try (var lock = FileChannel.open(target.resolve(DIRECTORIES + "lock"),
                     StandardOpenOption.CREATE, StandardOpenOption.WRITE); var _ = lock.lock()) {
-                var folder = target.resolve(FOLDERS + Long.toHexString(fingerprint()));
-                var made = new BellProgram(folder, cache);
-                if (!Files.exists(folder)) {
+                var directory = target.resolve(DIRECTORIES + Long.toHexString(fingerprint()));
+                var made = new BellProgram(directory, cache);
+                if (!Files.exists(directory)) {
                     deleteOld(target);
                     made.unpack();
                 }
@@ -175,17 +175,17 @@ public final class BellProgram {
         return sum.getValue();
     }
 
-    private static List<Path> files(Path folder) throws IOException {
-        try (var all = Files.walk(folder)) {
+    private static List<Path> files(Path directory) throws IOException {
+        try (var all = Files.walk(directory)) {
             return all.filter(Files::isRegularFile).sorted().toList();
         }
     }
 
-    /// Creates the folder atomically, with a rename.
+    /// Creates the directory atomically, with a rename.
     private void unpack() throws IOException {
         var unfinished = new BellProgram(
-                folder.resolveSibling(folder.getFileName() + ".new"), "none");
-        Files.createDirectories(unfinished.folder);
+                directory.resolveSibling(directory.getFileName() + ".new"), "none");
+        Files.createDirectories(unfinished.directory);
         for (var entry : entries()) {
             if (isPicocli(entry)) {
                 try (var old = FileSystems.newFileSystem(entry)) {
@@ -197,9 +197,9 @@ public final class BellProgram {
         }
         var library = Environment.getJniLibraryFileName("rocksdb");
         try (var in = requireNonNull(RocksDB.class.getResourceAsStream("/" + library))) {
-            Files.copy(in, unfinished.folder.resolve(library));
+            Files.copy(in, unfinished.directory.resolve(library));
         }
-        Files.move(unfinished.folder, folder, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(unfinished.directory, directory, StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static void pack(Path classes, Path jar) throws IOException {
@@ -232,14 +232,14 @@ public final class BellProgram {
 
     private static void deleteOld(Path target) throws IOException {
         try (var all = Files.list(target)) {
-            for (var folder : all.filter(Files::isDirectory).filter(
-                    each -> each.getFileName().toString().startsWith(FOLDERS)).toList())
-                delete(folder);
+            for (var directory : all.filter(Files::isDirectory).filter(
+                    each -> each.getFileName().toString().startsWith(DIRECTORIES)).toList())
+                delete(directory);
         }
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (var all = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        try (var all = Files.walk(directory)) {
             for (var each : all.sorted(Comparator.reverseOrder()).toList())
                 Files.delete(each);
         }
@@ -269,7 +269,7 @@ public final class BellProgram {
                     throw new AssertionError("no cache was made:\n" + second.text());
             }
             // Copied, then renamed, so that the cache is complete or absent.
-            var whole = Files.copy(made, folder.resolve(cache.getFileName() + ".new"),
+            var whole = Files.copy(made, directory.resolve(cache.getFileName() + ".new"),
                     StandardCopyOption.REPLACE_EXISTING);
             Files.move(whole, cache, StandardCopyOption.ATOMIC_MOVE);
         } finally {

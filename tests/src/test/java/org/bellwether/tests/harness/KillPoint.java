@@ -88,13 +88,13 @@ public enum KillPoint {
             "commits that clients have read are about to be written to RocksDB"),
 
     TABLES_SYNCED_NOT_ACTIVE(Scenario.COMPACTION, Role.FOLLOWER,
-            "storage.rocksdb.TablesFolder.activate",
+            "storage.rocksdb.TablesDirectory.activate",
             "storage.rocksdb.RocksStorage.flush",
             "the tables are saved, but the file that activates them is not written"),
 
-    TABLES_NAMED_NOT_SYNCED(Scenario.COMPACTION, Role.FOLLOWER, "disk.FolderDisk.syncNames",
+    TABLES_NAMED_NOT_SYNCED(Scenario.COMPACTION, Role.FOLLOWER, "disk.DirectoryDisk.syncNames",
             "disk.Disk.replace",
-            "the file that activates the tables is renamed, but the folder is not synced"),
+            "the file that activates the tables is renamed, but the directory is not synced"),
 
     SEGMENT_CREATED_NOT_USED(Scenario.COMPACTION, Role.FOLLOWER, "log.SegmentChain.add",
             "log.SegmentedLog.roll",
@@ -104,7 +104,7 @@ public enum KillPoint {
             "log.Compaction.run",
             "the tables are saved, but the log is not compacted"),
 
-    BASE_NOT_NAMED(Scenario.COMPACTION, Role.FOLLOWER, "disk.FolderDisk.rename",
+    BASE_NOT_NAMED(Scenario.COMPACTION, Role.FOLLOWER, "disk.DirectoryDisk.rename",
             "disk.Disk.replace",
             "the new base of the log is written, but not renamed"),
 
@@ -113,39 +113,39 @@ public enum KillPoint {
             "the log has its new base, but the old segments are not deleted"),
 
     NEW_NODE_ADDED_NOT_STORED(Scenario.JOINING, Role.NEWCOMER,
-            "server.folder.Bootstrap.createJoiningNode",
+            "server.directory.Bootstrap.createJoiningNode",
             "",
             "the cluster has added the node, but the node has stored only its nonce"),
 
     NEW_NODE_WITHOUT_LOG(Scenario.JOINING, Role.NEWCOMER,
-            "server.folder.NewLogFolder.withBootstrap",
-            "server.folder.Bootstrap.createJoiningNode",
+            "server.directory.NewLogDirectory.withBootstrap",
+            "server.directory.Bootstrap.createJoiningNode",
             "the node has stored its ID, but has no log"),
 
     NEW_NODE_LOG_NOT_RENAMED(Scenario.JOINING, Role.NEWCOMER,
-            "server.folder.NewLogFolder.putInPlace", "",
+            "server.directory.NewLogDirectory.putInPlace", "",
             "the log of the node is complete, but not renamed"),
 
-    REJOINED_NOTHING_MOVED(Scenario.REJOINING, Role.NEWCOMER, "server.folder.SetAside.begin", "",
+    REJOINED_NOTHING_MOVED(Scenario.REJOINING, Role.NEWCOMER, "server.directory.SetAside.begin", "",
             "the cluster has added a new node, but the corrupt log is still in its place"),
 
-    REJOINED_LOG_NOT_MOVED(Scenario.REJOINING, Role.NEWCOMER, "server.folder.SetAside.move",
-            "server.folder.SetAside.begin",
+    REJOINED_LOG_NOT_MOVED(Scenario.REJOINING, Role.NEWCOMER, "server.directory.SetAside.move",
+            "server.directory.SetAside.begin",
             "the directory for the old data exists, but has no log"),
 
     REJOINED_TABLES_NOT_MOVED(Scenario.REJOINING, Role.NEWCOMER,
-            "server.folder.SetAside.moveTables", "",
+            "server.directory.SetAside.moveTables", "",
             "the old log is set aside, but the tables are not"),
 
     REJOINED_ALL_MOVED(Scenario.REJOINING, Role.NEWCOMER,
-            "server.folder.Bootstrap.createJoiningNode", "server.start.NodeStart.replace",
+            "server.directory.Bootstrap.createJoiningNode", "server.start.NodeStart.replace",
             "the old data is set aside, and the directory has neither log nor tables"),
 
     REJOINED_LOG_NOT_RENAMED(Scenario.REJOINING, Role.NEWCOMER,
-            "server.folder.NewLogFolder.putInPlace", "",
+            "server.directory.NewLogDirectory.putInPlace", "",
             "the new log is complete, but not renamed"),
 
-    REJOINED_NOT_FINISHED(Scenario.REJOINING, Role.NEWCOMER, "server.folder.SetAside.finish", "",
+    REJOINED_NOT_FINISHED(Scenario.REJOINING, Role.NEWCOMER, "server.directory.SetAside.finish", "",
             "the new node has its log, but the old data has its temporary name"),
 
     SNAPSHOT_PART_LEAVES(Scenario.SNAPSHOT, Role.LEADER, "node.snapshots.SnapshotSource.send", "",
@@ -154,13 +154,13 @@ public enum KillPoint {
 
     SNAPSHOT_PART_STORED(Scenario.SNAPSHOT, Role.FOLLOWER, "storage.rocksdb.RocksRestore.put", "",
             10,
-            "a part of the snapshot is in a folder that is not active"),
+            "a part of the snapshot is in a directory that is not active"),
 
     SNAPSHOT_INGESTED(Scenario.SNAPSHOT, Role.FOLLOWER, "storage.rocksdb.Database.write",
             "storage.rocksdb.Database.ingest",
             "the new tables have their files, but not their commit metadata"),
 
-    SNAPSHOT_INSTALLED(Scenario.SNAPSHOT, Role.FOLLOWER, "storage.rocksdb.TablesFolder.activate",
+    SNAPSHOT_INSTALLED(Scenario.SNAPSHOT, Role.FOLLOWER, "storage.rocksdb.TablesDirectory.activate",
             "storage.rocksdb.RocksStorage.flush",
             "the node serves the new tables, but a crash would restore the old ones"),
 
@@ -173,37 +173,37 @@ public enum KillPoint {
     LOG_RESTART_NOT_FINISHED(Scenario.SNAPSHOT, Role.FOLLOWER, "log.LogBase.withoutRestart", "",
             "the log is empty, but its restart is not marked as finished"),
 
-    DAMAGE_NOT_NOTED(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.DamageNote.write", "",
+    CORRUPTION_NOT_NOTED(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.CorruptionNote.write", "",
             "the node has met a bad block, but its disk has no note of that"),
 
-    DAMAGE_NOTE_NOT_RENAMED(Scenario.REPAIR, Role.FOLLOWER, "java.nio.file.Files.move",
-            "storage.rocksdb.DamageNote.write",
-            "the note of the damage is written, but not renamed"),
+    CORRUPTION_NOTE_NOT_RENAMED(Scenario.REPAIR, Role.FOLLOWER, "java.nio.file.Files.move",
+            "storage.rocksdb.CorruptionNote.write",
+            "the note of the corruption is written, but not renamed"),
 
-    DAMAGE_NOTE_NOT_SYNCED(Scenario.REPAIR, Role.FOLLOWER, "disk.Folders.sync",
-            "storage.rocksdb.DamageNote.write",
-            "the note of the damage is renamed, but the folder is not synced"),
+    CORRUPTION_NOTE_NOT_SYNCED(Scenario.REPAIR, Role.FOLLOWER, "disk.Directories.sync",
+            "storage.rocksdb.CorruptionNote.write",
+            "the note of the corruption is renamed, but the directory is not synced"),
 
     PLACEHOLDER_EMPTY(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.RocksStorage.openActive", "",
-            "the placeholder has a folder, but no database"),
+            "the placeholder has a directory, but no database"),
 
     PLACEHOLDER_CREATED(Scenario.REPAIR, Role.FOLLOWER, "node.checksums.TableRepair.start", "",
             "the node runs on a placeholder, but has not asked for a snapshot"),
 
     REPAIR_PART_STORED(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.RocksRestore.put", "", 10,
-            "a part of the snapshot is stored beside the damaged tables"),
+            "a part of the snapshot is stored beside the corrupt tables"),
 
     REPAIR_INGESTED(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.Database.write",
             "storage.rocksdb.Database.ingest",
             "the new tables have their files, but not their commit metadata"),
 
-    REPAIR_INSTALLED(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.TablesFolder.activate",
+    REPAIR_INSTALLED(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.TablesDirectory.activate",
             "storage.rocksdb.RocksStorage.flush",
-            "the node uses the new tables, but a crash would restore the damaged ones"),
+            "the node uses the new tables, but a crash would restore the corrupt ones"),
 
     REPAIR_ACTIVE_NOTHING_DELETED(Scenario.REPAIR, Role.FOLLOWER,
             "storage.rocksdb.RocksStorage.removeReplaced", "storage.rocksdb.RocksStorage.flush",
-            "the new tables are active, but the damaged ones are not deleted"),
+            "the new tables are active, but the corrupt ones are not deleted"),
 
     REAPPLYING_BEGINS(Scenario.REPAIR, Role.FOLLOWER, "node.log.LogApplier.applyDelivered",
             "node.checksums.TableRepair.installed",
@@ -227,9 +227,9 @@ public enum KillPoint {
         /// Enough is written that the tables are saved and the log is compacted. These points are tested one after the
         /// other on the same node: each start does the work that the kill has interrupted.
         COMPACTION,
-        /// The node joins. Tested one after the other in the same folder.
+        /// The node joins. Tested one after the other in the same directory.
         JOINING,
-        /// The node has lost its ballot. Tested one after the other in the same folder.
+        /// The node has lost its ballot. Tested one after the other in the same directory.
         REJOINING,
         /// The node was down for too long, and gets a snapshot. Tested one after the other on the same node.
         SNAPSHOT,

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Machines for a test: network namespaces with the addresses 10.77.0.1 and so on, on one bridge. They are inside a user
-/// namespace, so they need no privileges, and reach nothing else. Each machine has a data folder of its own.
+/// namespace, so they need no privileges, and reach nothing else. Each machine has a data directory of its own.
 public final class Machines implements AutoCloseable {
-    /// Lets a machine change its system folders, in memory and unseen by others.
+    /// Lets a machine change its system directories, in memory and unseen by others.
     private static final String OWN_SYSTEM = """
             set -e
             mount -t tmpfs changes /run
@@ -79,14 +79,14 @@ public final class Machines implements AutoCloseable {
         return "10.77.0." + machine;
     }
 
-    public Path folder(int machine) {
+    public Path directory(int machine) {
         return dir.resolve("machine" + machine);
     }
 
     /// Returns the password of `admin` that `bell serve --new` has saved.
     public String firstPassword(int machine) {
         try {
-            return Files.readString(folder(machine).resolve("admin.password")).strip();
+            return Files.readString(directory(machine).resolve("admin.password")).strip();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -95,7 +95,7 @@ public final class Machines implements AutoCloseable {
     /// Returns the command that `bell serve --new` has printed, with the path of its token's file.
     public String joinCommand(int machine, BellProcess first) {
         return first.awaitLine("    bell serve --join").replace("join.token",
-                folder(machine).resolve("join.token").toString());
+                directory(machine).resolve("join.token").toString());
     }
 
     /// Returns the words that run a program on this machine.
@@ -104,7 +104,7 @@ public final class Machines implements AutoCloseable {
         return haveOwnSystems
                 ? List.of("nsenter", "-m", "-n", "-t", pid)
                 : List.of("nsenter", "--preserve-credentials", "-U", "-n", "-t", pid, "env",
-                        "BELLWETHER_DIR=" + folder(machine));
+                        "BELLWETHER_DIR=" + directory(machine));
     }
 
     /// Like [#on], with the files of the host. It needs the real root.

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A small file system, mounted on a folder. Each process that starts with [#before] gets its own, with a copy of the
-/// folder's files. Other processes do not see it.
+/// A small file system, mounted on a directory. Each process that starts with [#before] gets its own, with a copy of the
+/// directory's files. Other processes do not see it.
 public record SmallDisk(Path dir) {
     /// The command that mounts it and then executes a program, see [BellProcess#startIn].
     public List<String> before() {

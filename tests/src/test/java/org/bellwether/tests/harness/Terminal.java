@@ -70,7 +70,7 @@ public final class Terminal implements AutoCloseable {
 
     public static boolean has(String program) {
         return Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+                .anyMatch(place -> Files.isExecutable(Path.of(place, program)));
     }
 
     private void read() {

@@ -40,8 +40,8 @@ import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.Bootstrap.Founder;
 import org.bellwether.testing.Await;
 import org.bellwether.transport.Ports;
 
@@ -221,7 +221,8 @@ public final class TestCluster implements AutoCloseable {
         var founders = new ArrayList<Founder>();
         for (int node : nodes()) {
             founders.add(
-                    new Founder(folder(node), "n" + node, http(node), peerRoutes.apply(peer(node)),
+                    new Founder(directory(node), "n" + node, http(node),
+                            peerRoutes.apply(peer(node)),
                             redis
                                     ? new RespAddresses(resp(node), respCluster(node))
                                     : RespAddresses.NONE));
@@ -266,7 +267,7 @@ public final class TestCluster implements AutoCloseable {
         return nodes().stream().filter(each -> each != node).toList();
     }
 
-    public Path folder(int node) {
+    public Path directory(int node) {
         return dir.resolve("n" + node);
     }
 
@@ -322,7 +323,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private BellProcess run(int node, List<String> jvm, List<String> more) {
-        var args = new ArrayList<>(List.of("serve", "--dir", folder(node).toString()));
+        var args = new ArrayList<>(List.of("serve", "--dir", directory(node).toString()));
         args.addAll(options);
         if (redis) {
             args.addAll(List.of("--resp", resp(node).toString(), "--resp-cluster",

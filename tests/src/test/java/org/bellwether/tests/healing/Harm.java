@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Random;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 
-/// A kind of damage to a file. It keeps its inode, so a node that has it open sees the change.
+/// A kind of corruption to a file. It keeps its inode, so a node that has it open sees the change.
 enum Harm {
     FLIP, SHORTEN, DELETE;
 
@@ -17,7 +17,7 @@ enum Harm {
         double share = random.nextDouble();
         int bit = 1 << random.nextInt(Byte.SIZE);
         if (this == DELETE) {
-            Folders.delete(file);
+            Directories.delete(file);
             return;
         }
         var bytes = Files.readAllBytes(file);
@@ -31,7 +31,7 @@ enum Harm {
         }
     }
 
-    /// Avoids the zeros of unused space, where damage would prove nothing.
+    /// Avoids the zeros of unused space, where corruption would prove nothing.
     private static int placeIn(byte[] bytes, double share) {
         int used = bytes.length;
         while (used > 1 && bytes[used - 1] == 0)

@@ -21,7 +21,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// A producer and a worker on each node. They repeat a failed request, and reconnect to the same
-/// node. Some jobs wait in a second list until the end, so that they are in the damaged files.
+/// node. Some jobs wait in a second list until the end, so that they are in the corrupt files.
 final class QueueLoad implements AutoCloseable {
     private static final String NOW = "queue:default";
     private static final String LATER = "queue:later";
@@ -37,7 +37,7 @@ final class QueueLoad implements AutoCloseable {
     private final Set<String> done = ConcurrentHashMap.newKeySet();
     private final AtomicInteger repeated = new AtomicInteger();
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
-    private volatile List<NodeService> damaged = List.of();
+    private volatile List<NodeService> corrupt = List.of();
     private volatile boolean isDraining;
     private volatile boolean ended;
 
@@ -83,7 +83,7 @@ final class QueueLoad implements AutoCloseable {
         }
 
         private void pauseAfter(JedisException failure) {
-            if (!damaged.contains(node))
+            if (!corrupt.contains(node))
                 errors.add(LocalTime.now(ZoneOffset.UTC) + " " + node + ": " + failure);
             LockSupport.parkNanos(RETRY.toNanos());
         }
@@ -105,7 +105,7 @@ final class QueueLoad implements AutoCloseable {
 
     /// Allows errors for the clients of these nodes, until [#expectAllServed].
     void allowErrorsOn(Collection<NodeService> nodes) {
-        damaged = List.copyOf(nodes);
+        corrupt = List.copyOf(nodes);
     }
 
     /// Waits until the clients of these nodes have got further replies.
@@ -126,10 +126,10 @@ final class QueueLoad implements AutoCloseable {
         cluster.awaitDespiteExits("further jobs", () -> done.size() >= goal);
     }
 
-    /// Waits until all clients work, and checks that only those of damaged nodes had errors.
+    /// Waits until all clients work, and checks that only those of corrupt nodes had errors.
     void expectAllServed() {
         awaitServed(cluster.nodes);
-        damaged = List.of();
+        corrupt = List.of();
         assertTrue(errors.isEmpty(), () -> "errors on undamaged nodes: " + errors + cluster.text());
     }
 

@@ -1,4 +1,4 @@
-/// An installed cluster whose files are damaged while it runs a job queue.
+/// An installed cluster whose files are corrupt while it runs a job queue.
 @NullMarked
 package org.bellwether.tests.healing;
 

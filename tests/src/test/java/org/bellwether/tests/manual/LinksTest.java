@@ -48,8 +48,8 @@ class LinksTest {
 
     static List<Path> pages() throws IOException {
         var pages = new ArrayList<Path>();
-        for (var folder : List.of("", "docs", "docs/adr", "docs/reference", "bench")) {
-            try (var files = Files.newDirectoryStream(ROOT.resolve(folder), "*.md")) {
+        for (var directory : List.of("", "docs", "docs/adr", "docs/reference", "bench")) {
+            try (var files = Files.newDirectoryStream(ROOT.resolve(directory), "*.md")) {
                 files.forEach(pages::add);
             }
         }

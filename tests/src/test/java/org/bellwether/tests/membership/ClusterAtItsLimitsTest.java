@@ -31,7 +31,7 @@ import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.directory.Bootstrap;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
@@ -64,9 +64,10 @@ class ClusterAtItsLimitsTest {
             fillUsers(client(old));
             ask(1, "backup", backup);
         }
-        Typed.run(Exit.OK, "restore", backup, "--dir", folder("first"), "--name", name(1), "--http",
+        Typed.run(Exit.OK, "restore", backup, "--dir", directory("first"), "--name", name(1),
+                "--http",
                 http(1).toString(), "--peer", peer(1).toString(), "--storage", "memory");
-        Typed.run(Exit.OK, "recover", "--force", "--dir", folder("first"));
+        Typed.run(Exit.OK, "recover", "--force", "--dir", directory("first"));
 
         try (var first = start("first"); var second = join(2, 1)) {
             second.awaitLine(name(2) + " has caught up");
@@ -88,7 +89,7 @@ class ClusterAtItsLimitsTest {
             }
         }
         assertTrue(Typed.run(Exit.OK, "backup", "--check", backup + "-of-all").contains("1 keys"));
-        Typed.run(Exit.OK, "check", "--dir", folder("n3"));
+        Typed.run(Exit.OK, "check", "--dir", directory("n3"));
     }
 
     private void fillScripts() {
@@ -127,7 +128,7 @@ class ClusterAtItsLimitsTest {
         var token = ask(through, "invite", "--once").lines()
                 .filter(line -> line.contains("BELLWETHER_TOKEN=")).findFirst().orElseThrow()
                 .replaceAll(".*BELLWETHER_TOKEN=(\\S+).*", "$1");
-        return BellProcess.start("serve", "--dir", folder("n" + node), "--name", name(node),
+        return BellProcess.start("serve", "--dir", directory("n" + node), "--name", name(node),
                 "--join", http(through).toString(), "--http", http(node).toString(), "--peer",
                 peer(node).toString(), "--token-file",
                 Files.writeString(dir.resolve("token" + node), token).toString());
@@ -140,8 +141,8 @@ class ClusterAtItsLimitsTest {
     private String[] withLogin(int node, String... args) {
         return Stream.concat(Stream.of(args),
                 Stream.of("--node", http(node).toString(), "--timeout", "60s", "--ca",
-                        folder("ca.pem"), "--user", InitialSecurity.ADMIN, "--password-file",
-                        folder("password")))
+                        directory("ca.pem"), "--user", InitialSecurity.ADMIN, "--password-file",
+                        directory("password")))
                 .toArray(String[]::new);
     }
 
@@ -153,12 +154,12 @@ class ClusterAtItsLimitsTest {
         return node.client(Runnable::run).with(Consistency.LINEARIZABLE, TIMEOUT);
     }
 
-    private Server start(String folder) throws StartException {
-        return LocalServers.startExisting(config(folder));
+    private Server start(String directory) throws StartException {
+        return LocalServers.startExisting(config(directory));
     }
 
-    private ServerConfig config(String folder) {
-        return LocalServers.config(dir.resolve(folder), http(1), peer(1), resp())
+    private ServerConfig config(String directory) {
+        return LocalServers.config(dir.resolve(directory), http(1), peer(1), resp())
                 .withStorage(StorageKind.MEMORY);
     }
 
@@ -167,7 +168,7 @@ class ClusterAtItsLimitsTest {
         return "n%063d".formatted(number);
     }
 
-    private String folder(String name) {
+    private String directory(String name) {
         return dir.resolve(name).toString();
     }
 

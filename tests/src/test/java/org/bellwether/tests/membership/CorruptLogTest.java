@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.tests.harness.BellProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,29 +31,29 @@ class CorruptLogTest {
             pods.bell(Exit.OK, 0, "put key kept");
 
             pods.stop(2, "KILL");
-            garbleSegments(pods.folder(2));
+            garbleSegments(pods.directory(2));
             expectReturn(pods, 2, () -> pods.start(2));
 
             pods.stop(1, "KILL");
             pods.stop(0, "KILL");
-            var log = Files.move(pods.folder(1).resolve("log"), dir.resolve("unmounted"));
-            Files.delete(pods.folder(0).resolve("log/ballot"));
-            var before = Map.of(0, dataIn(pods.folder(0)), 1, dataIn(pods.folder(1)));
+            var log = Files.move(pods.directory(1).resolve("log"), dir.resolve("unmounted"));
+            Files.delete(pods.directory(0).resolve("log/ballot"));
+            var before = Map.of(0, dataIn(pods.directory(0)), 1, dataIn(pods.directory(1)));
             for (int pod : before.keySet())
                 start(pods, pod);
             for (int pod : before.keySet()) {
                 pods.awaitText(pod, "keeps its data, and waits");
-                assertEquals(before.get(pod), dataIn(pods.folder(pod)));
+                assertEquals(before.get(pod), dataIn(pods.directory(pod)));
             }
             pods.stop(1, "KILL");
-            Files.move(log, pods.folder(1).resolve("log"));
+            Files.move(log, pods.directory(1).resolve("log"));
             start(pods, 1);
             pods.awaitReady(0);
             pods.awaitMembers(0, "p0 p1 p2");
-            assertFalse(Files.exists(pods.folder(1).resolve("set-aside")));
+            assertFalse(Files.exists(pods.directory(1).resolve("set-aside")));
 
             pods.stop(2, "KILL");
-            Folders.delete(pods.folder(2).resolve("log"));
+            Directories.delete(pods.directory(2).resolve("log"));
             expectReturn(pods, 2, () -> start(pods, 2));
         }
     }
@@ -65,11 +65,11 @@ class CorruptLogTest {
             pods.start(0, alone);
             pods.awaitReady(0);
             pods.stop(0, "KILL");
-            Folders.delete(pods.folder(0).resolve("log"));
-            var before = dataIn(pods.folder(0));
+            Directories.delete(pods.directory(0).resolve("log"));
+            var before = dataIn(pods.directory(0));
             assertEquals(Exit.USAGE, pods.start(0, alone).awaitExit());
             pods.awaitText(0, "it knows no other node");
-            assertEquals(before, dataIn(pods.folder(0)));
+            assertEquals(before, dataIn(pods.directory(0)));
         }
     }
 
@@ -102,7 +102,7 @@ class CorruptLogTest {
         pods.awaitMembers(pod, "p0 p1 p2");
         assertFalse(old.equals(idOf(pods, pod)));
         assertEquals("kept", pods.bell(Exit.OK, pod, "get key"));
-        assertTrue(Files.exists(pods.folder(pod).resolve("set-aside/tables/active")));
+        assertTrue(Files.exists(pods.directory(pod).resolve("set-aside/tables/active")));
     }
 
     private static String idOf(Pods pods, int pod) {
@@ -110,8 +110,8 @@ class CorruptLogTest {
                 .findFirst().orElseThrow().id();
     }
 
-    private static void garbleSegments(Path folder) throws IOException {
-        try (var files = Files.newDirectoryStream(folder.resolve("log"), "*0001")) {
+    private static void garbleSegments(Path directory) throws IOException {
+        try (var files = Files.newDirectoryStream(directory.resolve("log"), "*0001")) {
             for (var segment : files) {
                 var bytes = Files.readAllBytes(segment);
                 // In the first record.
@@ -123,9 +123,9 @@ class CorruptLogTest {
 
     /// Returns size and time of each file. A request to join, which a node with a stale `/readyz`
     /// may get, needs the nonce.
-    private static Map<Path, String> dataIn(Path folder) throws IOException {
+    private static Map<Path, String> dataIn(Path directory) throws IOException {
         var files = new TreeMap<Path, String>();
-        try (var all = Files.walk(folder)) {
+        try (var all = Files.walk(directory)) {
             for (var file : all.filter(Files::isRegularFile).toList()) {
                 if (!file.getFileName().toString().startsWith("join.nonce"))
                     files.put(file, Files.size(file) + " " + Files.getLastModifiedTime(file));

@@ -119,7 +119,7 @@ class GrowAndShrinkTest {
 
     /// The removed node exits at once, at every start.
     private static void expectRefusal(TestCluster cluster, int removed) {
-        var text = serve(Exit.REMOVED, cluster.folder(removed));
+        var text = serve(Exit.REMOVED, cluster.directory(removed));
         assertTrue(text.contains("was removed from the cluster"), text);
         assertFalse(text.contains("serving"), text);
     }
@@ -199,7 +199,7 @@ class GrowAndShrinkTest {
 
             // It was down when it was removed, and learns it from the first node that it contacts.
             for (int i = 0; i < 2; i++)
-                serve(Exit.REMOVED, cluster.folder(dead));
+                serve(Exit.REMOVED, cluster.directory(dead));
             traffic.expectOneStory();
         }
     }
@@ -214,10 +214,10 @@ class GrowAndShrinkTest {
                     + cluster.peer(wiped) + "&http=" + cluster.http(wiped);
             assertEquals(409, cluster.call(leader, "POST", place, new byte[0]).statusCode());
             cluster.kill(wiped);
-            delete(cluster.folder(wiped));
+            delete(cluster.directory(wiped));
 
-            // An empty folder makes it a new node, which must join.
-            serve(Exit.USAGE, cluster.folder(wiped));
+            // An empty directory makes it a new node, which must join.
+            serve(Exit.USAGE, cluster.directory(wiped));
             cluster.join(wiped, "n" + wiped);
             cluster.awaitReady(wiped);
             assertNotEquals(old, row(cluster, wiped, "n" + wiped).id());
@@ -239,10 +239,10 @@ class GrowAndShrinkTest {
             var old = row(cluster, 1, "n2").id();
             cluster.kill(2);
 
-            delete(cluster.folder(2).resolve("log"));
+            delete(cluster.directory(2).resolve("log"));
             assertEquals(Exit.USAGE, expectRefusal(cluster, 2,
                     "holds the data of a node, and no log; nothing was changed"));
-            delete(cluster.folder(2).resolve("tables"));
+            delete(cluster.directory(2).resolve("tables"));
             cluster.join(2, "n2").awaitLine("serving n2");
             cluster.admit(2);
             assertNotEquals(old, row(cluster, 1, "n2").id());
@@ -263,8 +263,8 @@ class GrowAndShrinkTest {
             cluster.put(node, "big-" + i, new byte[MIB]);
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (var all = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        try (var all = Files.walk(directory)) {
             for (var each : all.sorted(Comparator.reverseOrder()).toList())
                 Files.delete(each);
         }
@@ -294,8 +294,8 @@ class GrowAndShrinkTest {
     }
 
     /// Returns the output of a node that cannot start.
-    private static String serve(int code, Path folder) {
-        try (var node = BellProcess.start("serve", "--dir", folder.toString())) {
+    private static String serve(int code, Path directory) {
+        try (var node = BellProcess.start("serve", "--dir", directory.toString())) {
             assertEquals(code, node.awaitExit(), node::text);
             return node.text();
         }

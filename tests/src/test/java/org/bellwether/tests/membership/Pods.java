@@ -29,7 +29,7 @@ final class Pods implements AutoCloseable {
         this.dir = dir;
     }
 
-    Path folder(int pod) {
+    Path directory(int pod) {
         return dir.resolve("p" + pod);
     }
 
@@ -38,7 +38,7 @@ final class Pods implements AutoCloseable {
     }
 
     BellProcess start(int pod, String... options) {
-        var all = new ArrayList<>(List.of("serve", "--dir", folder(pod).toString(), "--name",
+        var all = new ArrayList<>(List.of("serve", "--dir", directory(pod).toString(), "--name",
                 "p" + pod,
                 "--http", http(pod), "--peer", "127.0.0.1:" + (port + 5 + pod), "--resp", "none"));
         all.addAll(List.of(options));

@@ -51,7 +51,7 @@ class ScaleTest {
             pods.stop(0, "TERM");
             start(pods, 1);
             pods.awaitText(1, "keeps its data");
-            assertTrue(Files.exists(pods.folder(1).resolve("tables")));
+            assertTrue(Files.exists(pods.directory(1).resolve("tables")));
             pods.start(0);
             pods.awaitReady(1);
             // It was down at its removal.

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ class ZonesTest {
             pods.bell(Exit.NO, 0, "transfer p4");
 
             pods.stop(2, "KILL");
-            Folders.delete(pods.folder(2));
+            Directories.delete(pods.directory(2));
             pods.start(2, "--join", pods.http(0), "--zone", "c");
             pods.awaitReady(2);
             assertEquals("p0 p1 p2 (p4)", pods.members(2));
@@ -54,7 +54,7 @@ class ZonesTest {
         pods.bell(Exit.OK, 0, "put key lost");
         pods.stop(0, "KILL");
         pods.stop(2, "KILL");
-        Typed.run(Exit.OK, "recover", "--force", "--dir", pods.folder(4).toString());
+        Typed.run(Exit.OK, "recover", "--force", "--dir", pods.directory(4).toString());
         pods.start(4, "--zone", "far");
         pods.awaitReady(4);
         assertEquals("replicated", pods.bell(Exit.OK, 4, "get key"));
@@ -66,6 +66,6 @@ class ZonesTest {
         for (int start = 0; start < 2; start++)
             assertEquals(Exit.REMOVED,
                     pods.start(0, "--join", pods.http(4), "--rejoin").awaitExit());
-        assertTrue(Files.exists(pods.folder(0).resolve("tables")));
+        assertTrue(Files.exists(pods.directory(0).resolve("tables")));
     }
 }

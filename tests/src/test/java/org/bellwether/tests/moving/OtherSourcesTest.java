@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/// Imports that are scanned, sharded, secured, too large or damaged. They share one cluster.
+/// Imports that are scanned, sharded, secured, too large or corrupt. They share one cluster.
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
@@ -39,8 +39,8 @@ class OtherSourcesTest {
     private Path dir;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws StartException {
-        dir = folder;
+    void start(@TempDir Path directory) throws StartException {
+        dir = directory;
         cluster = new MovingCluster(dir);
     }
 
@@ -287,7 +287,7 @@ class OtherSourcesTest {
     }
 
     @Test
-    void aDamagedFileChangesNothing_andItsErrorNamesTheKeyAndTheOffset() throws IOException {
+    void aCorruptFileChangesNothing_andItsErrorNamesTheKeyAndTheOffset() throws IOException {
         try (var source = SourceServer.start(SourceServer.USUAL, dir);
                 var redis = source.connect();
                 var node = cluster.connect()) {

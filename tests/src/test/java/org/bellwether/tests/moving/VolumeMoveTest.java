@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
@@ -100,7 +100,7 @@ class VolumeMoveTest {
                 file.toString(), "--for", format)) {
             assertEquals(Exit.OK, export.awaitExit(), export::text);
         }
-        Folders.delete(dir.resolve("appendonlydir"));
+        Directories.delete(dir.resolve("appendonlydir"));
         for (var name : List.of("dump.rdb", "appendonly.aof"))
             Files.copy(file, dir.resolve(name), StandardCopyOption.REPLACE_EXISTING);
     }

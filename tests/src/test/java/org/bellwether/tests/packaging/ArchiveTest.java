@@ -52,7 +52,7 @@ class ArchiveTest {
         }
     }
 
-    /// Returns a jar if Maven has packaged the module `cli`, and otherwise a folder.
+    /// Returns a jar if Maven has packaged the module `cli`, and otherwise a directory.
     private static Path classesOfBell() throws Exception {
         return Path.of(Exit.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     }

@@ -88,7 +88,7 @@ class DropInImageTest {
     @Test
     void n8nHasAVolumeOfRedis_whichIsImportedAfterAKill_andGoesBack() throws Exception {
         runRedis("", "debug populate 200000", "save");
-        var dump = machines.folder(1).resolve("dump.rdb");
+        var dump = machines.directory(1).resolve("dump.rdb");
         var original = Files.copy(dump, dir.resolve("original.rdb"));
         var killed = start(1, List.of(volume(1)));
         Await.until(killed::log,
@@ -130,7 +130,7 @@ class DropInImageTest {
     @Test
     void bitnamisServiceKeepsItsVolume_itsPassword_andItsUser_andGoesBack() throws Exception {
         runRedis("--appendonly yes", "set job outdated", "save", "set job waiting");
-        var volume = "--volume=" + machines.folder(1) + ":/bitnami/redis/data";
+        var volume = "--volume=" + machines.directory(1) + ":/bitnami/redis/data";
         var service = List.of(volume, "--env=REDIS_PASSWORD=secret",
                 "--env=REDIS_DISABLE_COMMANDS=FLUSHDB,FLUSHALL", "--env=BELLWETHER_LISTEN=redis1");
         var first = startHealthy(1, service);
@@ -146,13 +146,13 @@ class DropInImageTest {
         Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost\n");
         goBack(redis, volume);
         assertEquals(1001,
-                Files.getAttribute(machines.folder(1).resolve("appendonly.aof"), "unix:uid"));
+                Files.getAttribute(machines.directory(1).resolve("appendonly.aof"), "unix:uid"));
         assertEquals("done", runRedis("--appendonly yes", "get job"));
     }
 
     @Test
     void anEmptyBindMountAboveBitnamisDirectoryGetsTheData() throws Exception {
-        var volume = Files.createDirectories(machines.folder(1));
+        var volume = Files.createDirectories(machines.directory(1));
         var redis = startHealthy(1, List.of("--volume=" + volume + ":/bitnami"), "/run.sh");
         assertEquals("1001", redis.shell(USER_OF_NODE));
         assertTrue(Files.exists(volume.resolve("redis/data/bellwether/log")), redis::log);
@@ -241,7 +241,7 @@ class DropInImageTest {
     }
 
     private String volume(int machine) throws IOException {
-        return "--volume=" + Files.createDirectories(machines.folder(machine)) + ":/data";
+        return "--volume=" + Files.createDirectories(machines.directory(machine)) + ":/data";
     }
 
     /// Sends a command from the application's machine, and returns the reply.
@@ -254,7 +254,7 @@ class DropInImageTest {
     private String runRedis(String options, String... commands) throws Exception {
         var redis = machines.startScript(1,
                 "exec redis-server --dir '%s' --save '' --enable-debug-command yes %s"
-                        .formatted(Files.createDirectories(machines.folder(1)), options));
+                        .formatted(Files.createDirectories(machines.directory(1)), options));
         Await.until(redis::text, () -> redis.text().contains("Ready to accept connections"));
         var replies = machines.shell(1, "redis-cli <<<'" + String.join("\n", commands) + "'");
         redis.signal("TERM");

@@ -72,7 +72,7 @@ class EmergencyTest {
 
         killNodes();
         try (var recovery = BellProcess.startAs(List.of(bell), "recover", "--force", "--dir",
-                folder(1).toString())) {
+                directory(1).toString())) {
             assertEquals(Exit.OK, recovery.awaitExit(), recovery::text);
             assertTrue(recovery.text().contains("systemctl disable"), recovery::text);
         }
@@ -97,7 +97,7 @@ class EmergencyTest {
         assertFalse(log.contains("Connection refused") || log.contains("far behind"), log);
     }
 
-    private Path folder(int node) {
+    private Path directory(int node) {
         return dir.resolve("machine" + node);
     }
 
@@ -108,8 +108,8 @@ class EmergencyTest {
 
     /// Runs the node as the service does.
     private BellProcess start(int node, String... options) throws IOException {
-        Files.setAttribute(Files.createDirectories(folder(node)), "unix:uid", SERVICE);
-        var args = new ArrayList<>(List.of("serve", "--dir", folder(node).toString(), "--http",
+        Files.setAttribute(Files.createDirectories(directory(node)), "unix:uid", SERVICE);
+        var args = new ArrayList<>(List.of("serve", "--dir", directory(node).toString(), "--http",
                 address(node, 0), "--peer", address(node, 1), "--resp", address(node, 2),
                 "--memory-limit", "1g"));
         args.addAll(List.of(options));
@@ -137,12 +137,12 @@ class EmergencyTest {
 
     private String ask(int node, String command) {
         return Typed.run(Exit.OK, command, "--node", address(node, 0), "--timeout", "60s", "--ca",
-                folder(1).resolve("ca.pem").toString(), "--user", "admin", "--password-file",
+                directory(1).resolve("ca.pem").toString(), "--user", "admin", "--password-file",
                 dir.resolve("password").toString());
     }
 
     private Jedis redis(int node, String user) throws IOException {
-        var tls = ClientTls.trusting(Files.readString(folder(1).resolve("ca.pem")));
+        var tls = ClientTls.trusting(Files.readString(directory(1).resolve("ca.pem")));
         var address = Address.parse(address(node, 2));
         var socket = tls.context().getSocketFactory().createSocket(address.host(), address.port());
         socket.setSoTimeout(Await.TIMEOUT_MILLIS);

@@ -135,7 +135,7 @@ class LauncherTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"get", "serve", "recover", "dev"})
-    void folderMayHaveSpacesInItsName(String command, @TempDir Path parent) throws Exception {
+    void directoryMayHaveSpacesInItsName(String command, @TempDir Path parent) throws Exception {
         var dir = Files.createDirectory(parent.resolve("my *  apps"));
         var jar = Files.createFile(dir.resolve("bell.jar"));
         var cache = Files.createFile(dir.resolve("bell.aot"));
@@ -254,8 +254,8 @@ class LauncherTest {
     ///
     /// @return the source file
     private static Path checkout(Path dir) throws IOException {
-        for (var folder : List.of("build", "api/src/main", "cli"))
-            Files.createDirectories(dir.resolve(folder));
+        for (var place : List.of("build", "api/src/main", "cli"))
+            Files.createDirectories(dir.resolve(place));
         for (var file : List.of("bell", "build/jvm.sh", "build/node.flags"))
             Files.copy(Path.of("..", file), dir.resolve(file));
         Files.createFile(dir.resolve("pom.xml"));

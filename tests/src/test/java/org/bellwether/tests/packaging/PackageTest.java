@@ -59,24 +59,24 @@ class PackageTest {
     }
 
     @Test
-    void clusterRunsFromTheArchive_inAFolderWithSpaces(@TempDir Path dir) throws Exception {
-        var folder = Files.createDirectory(dir.resolve("my apps"));
-        run("tar", "-C", folder.toString(), "--strip-components", "1", "-xzf",
+    void clusterRunsFromTheArchive_inADirectoryWithSpaces(@TempDir Path dir) throws Exception {
+        var directory = Files.createDirectory(dir.resolve("my apps"));
+        run("tar", "-C", directory.toString(), "--strip-components", "1", "-xzf",
                 built(".tar.gz").toString());
-        expectManual(folder, "/opt/bellwether");
-        expectShellSupport(folder);
-        var bell = folder.resolve("bin/bell").toString();
+        expectManual(directory, "/opt/bellwether");
+        expectShellSupport(directory);
+        var bell = directory.resolve("bin/bell").toString();
         int port = Ports.row(30);
         var http = "127.0.0.1:" + port;
         try (var cluster = BellProcess.startAs(List.of("env", "JAVA_TOOL_OPTIONS=-Xms600m",
-                "BELLWETHER_MEMORY_LIMIT=1 GiB", bell), "dev", "--dir", folder + "/my data",
+                "BELLWETHER_MEMORY_LIMIT=1 GiB", bell), "dev", "--dir", directory + "/my data",
                 "--http-port", "" + port, "--peer-port", "" + (port + 5), "--resp-port",
                 "" + (port + 10))) {
             cluster.awaitLine("ready");
             assertContains("created at revision",
                     run(bell, "put", "k", "v", "--node", http, "--timeout", "60s"));
             assertEquals("v", run(bell, "get", "k", "--node", http, "--timeout", "60s"));
-            assertContains("-XX:AOTCache=" + folder,
+            assertContains("-XX:AOTCache=" + directory,
                     cluster.children().getFirst().info().commandLine().orElseThrow());
         }
     }
@@ -161,24 +161,24 @@ class PackageTest {
         assertContains(".TH BELL-SERVE 1", run("zcat", prefix + "/share/man/man1/bell-serve.1.gz"));
     }
 
-    /// @param installed where the folder is on a user's machine
-    private static void expectManual(Path folder, String installed) throws IOException {
+    /// @param installed where the directory is on a user's machine
+    private static void expectManual(Path directory, String installed) throws IOException {
         for (var file : List.of("README.md", "docs/monitoring.md",
                 "packaging/monitoring/dashboard.json", "packaging/monitoring/prometheus.yml"))
-            assertTrue(Files.isRegularFile(folder.resolve(file)), file);
+            assertTrue(Files.isRegularFile(directory.resolve(file)), file);
         for (var page : List.of("README.md", "docs/quick-start.md")) {
-            assertEquals(List.of(), Files.readAllLines(folder.resolve(page)).stream()
+            assertEquals(List.of(), Files.readAllLines(directory.resolve(page)).stream()
                     .filter(line -> line.contains("./bell") || line.contains("JDK 25")).toList());
         }
-        try (var files = Files.walk(folder)) {
+        try (var files = Files.walk(directory)) {
             for (var page : files.filter(file -> file.toString().endsWith(".md")
-                    && !file.startsWith(folder.resolve("lib"))).toList()) {
+                    && !file.startsWith(directory.resolve("lib"))).toList()) {
                 LINK.matcher(Files.readString(page)).results().forEach(link -> assertTrue(
                         Files.exists(page.resolveSibling(link.group(1))),
                         page + ": " + link.group()));
             }
         }
-        var runbooks = Files.readAllLines(folder.resolve("packaging/monitoring/alerts.yml"))
+        var runbooks = Files.readAllLines(directory.resolve("packaging/monitoring/alerts.yml"))
                 .stream()
                 .filter(line -> line.contains("runbook_url:")).toList();
         assertFalse(runbooks.isEmpty());

@@ -14,7 +14,7 @@ final class Packages {
 
     private Packages() {}
 
-    /// Builds the archive, unpacks it in this folder, and returns the path of its `bell`.
+    /// Builds the archive, unpacks it in this directory, and returns the path of its `bell`.
     static String unpackArchive(Path dir) throws Exception {
         // The JVMs of the build end before their optimizing compiler would pay off.
         var file = run(dir, "env", "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1", "packaging/build",
@@ -24,7 +24,7 @@ final class Packages {
         return dir.resolve(name).resolve("bin/bell").toString();
     }
 
-    /// Runs a command that must succeed, in the top folder of the project, and returns its output.
+    /// Runs a command that must succeed, in the top directory of the project, and returns its output.
     ///
     /// @param dir for the packages that it builds
     static String run(Path dir, String... command) throws Exception {

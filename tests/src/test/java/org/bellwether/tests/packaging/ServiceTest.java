@@ -50,8 +50,8 @@ class ServiceTest {
         Packages.run(packages, "packaging/build", "deb");
     }
 
-    private static Path debIn(Path folder) throws IOException {
-        try (var files = Files.newDirectoryStream(folder, "*.deb")) {
+    private static Path debIn(Path directory) throws IOException {
+        try (var files = Files.newDirectoryStream(directory, "*.deb")) {
             return files.iterator().next();
         }
     }

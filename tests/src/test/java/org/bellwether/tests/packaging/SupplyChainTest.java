@@ -194,14 +194,14 @@ class SupplyChainTest {
     }
 
     /// Builds as `./bell` does. The SBOM's plugin does not run offline.
-    private static Path build(Path folder, String umask, String timeZone) throws Exception {
-        copySources(folder);
+    private static Path build(Path place, String umask, String timeZone) throws Exception {
+        copySources(place);
         var builder = new ProcessBuilder("sh", "-c", "umask " + umask + " && exec \"$@\"", "sh",
                 "mvn", "-q", "-B", "-Dmaven.repo.local=" + REPOSITORY, "-Dmaven.test.skip=true",
                 "-pl", "cli", "-am",
-                "package").directory(folder.toFile());
+                "package").directory(place.toFile());
         builder.environment().put("TZ", timeZone);
-        var output = folder.resolveSibling("build.log");
+        var output = place.resolveSibling("build.log");
         var process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try {
             int exit = process.waitFor();
@@ -209,16 +209,16 @@ class SupplyChainTest {
         } finally {
             process.destroyForcibly();
         }
-        return folder;
+        return place;
     }
 
     private static void copySources(Path to) throws IOException {
         Files.walkFileTree(ROOT, new SimpleFileVisitor<>() {
             @Override
-            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes)
+            public FileVisitResult preVisitDirectory(Path place, BasicFileAttributes attributes)
                     throws IOException {
-                if (!isSource(folder)) return FileVisitResult.SKIP_SUBTREE;
-                Files.createDirectories(to.resolve(ROOT.relativize(folder)));
+                if (!isSource(place)) return FileVisitResult.SKIP_SUBTREE;
+                Files.createDirectories(to.resolve(ROOT.relativize(place)));
                 return FileVisitResult.CONTINUE;
             }
 

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.cli.Typed;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.Machines;
 import org.junit.jupiter.api.AfterEach;
@@ -98,7 +98,7 @@ class ThreeMachinesTest {
         for (int node = 1; node <= 3; node++) {
             container(node).kill();
             awaitJobs();
-            Folders.delete(machines.folder(node));
+            Directories.delete(machines.directory(node));
             if (node == 1) {
                 startListed(node, Typed.run(0, "ca", "secret").strip());
                 awaitLog(node, "all nodes need the same secret");
@@ -142,7 +142,7 @@ class ThreeMachinesTest {
     private void start(int node, String image, String... options) throws IOException {
         var all = new ArrayList<>(List.of(options));
         all.add("--memory=512");
-        all.add("--volume=" + Files.createDirectories(machines.folder(node)) + ":/data");
+        all.add("--volume=" + Files.createDirectories(machines.directory(node)) + ":/data");
         all.add("--volume=" + dir.resolve("hosts") + ":/etc/hosts:ro");
         nodes.put(node,
                 new DropInContainer(image,

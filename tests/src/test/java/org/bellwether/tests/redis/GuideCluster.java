@@ -23,7 +23,7 @@ import org.bellwether.tests.manual.ManualPage;
 /// application, on which `bellwether.example.org` has the addresses of all nodes.
 ///
 /// Blocks of a page run as they stand, except for the network of the machines and for
-/// `/etc/haproxy`, which is the folder of the test.
+/// `/etc/haproxy`, which is the directory of the test.
 final class GuideCluster implements AutoCloseable {
     static final Path ONE_ADDRESS = Path.of("../docs/one-address.md");
     static final List<Integer> NODES = List.of(1, 2, 3);
@@ -98,7 +98,7 @@ final class GuideCluster implements AutoCloseable {
                 .replace("/etc/haproxy", dir.toString());
     }
 
-    /// Writes a file into the folder in which programs run, and returns its path.
+    /// Writes a file into the directory in which programs run, and returns its path.
     String save(String name, String text) throws IOException {
         return Files.writeString(dir.resolve(name), text).toString();
     }

@@ -27,7 +27,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.bellwether.api.Address;
-import org.bellwether.server.folder.AccessFiles;
+import org.bellwether.server.directory.AccessFiles;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.AfterAll;
@@ -102,7 +102,7 @@ class SecureClientsTest {
         cluster = TestCluster.secureWithRedis(dir);
         cluster.awaitLeader(cluster.nodes());
         cluster.nodes().forEach(cluster::awaitReady);
-        ca = cluster.folder(1).resolve(AccessFiles.AUTHORITIES);
+        ca = cluster.directory(1).resolve(AccessFiles.AUTHORITIES);
         Await.until("ca.pem", () -> Files.exists(ca));
         pythonErrors = dir.resolve("python.log");
         trustStore = dir.resolve("trusted.p12");
@@ -147,7 +147,7 @@ class SecureClientsTest {
 
     private static boolean isInstalled(String program) {
         return Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
     }
 
     private static String run(List<String> command) throws Exception {

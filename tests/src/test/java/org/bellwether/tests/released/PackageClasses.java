@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The class files of one package. Maven runs these tests on jars, an editor on folders.
+/// The class files of one package. Maven runs these tests on jars, an editor on directories.
 final class PackageClasses {
     private PackageClasses() {}
 
@@ -17,16 +17,16 @@ final class PackageClasses {
             throws IOException, URISyntaxException {
         var home = Path.of(
                 member.getProtectionDomain().getCodeSource().getLocation().toURI());
-        var folder = member.getPackageName().replace('.', '/');
-        if (Files.isDirectory(home)) return read(home.resolve(folder));
+        var directory = member.getPackageName().replace('.', '/');
+        if (Files.isDirectory(home)) return read(home.resolve(directory));
         try (var jar = FileSystems.newFileSystem(home)) {
-            return read(jar.getPath(folder));
+            return read(jar.getPath(directory));
         }
     }
 
-    private static SortedMap<String, byte[]> read(Path folder) throws IOException {
+    private static SortedMap<String, byte[]> read(Path directory) throws IOException {
         var classes = new TreeMap<String, byte[]>();
-        try (var files = Files.newDirectoryStream(folder, "*.class")) {
+        try (var files = Files.newDirectoryStream(directory, "*.class")) {
             for (var file : files) {
                 var name = file.getFileName().toString().replace(".class", "");
                 if (!name.equals("package-info")) classes.put(name, Files.readAllBytes(file));

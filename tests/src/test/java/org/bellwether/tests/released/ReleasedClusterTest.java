@@ -1,7 +1,7 @@
 package org.bellwether.tests.released;
 
 import java.util.Objects;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -183,7 +183,7 @@ class ReleasedClusterTest {
     }
 
     private LogCheck.Report log(int node) throws IOException {
-        try (var disk = new FolderDisk(directory(node).resolve("log"))) {
+        try (var disk = new DirectoryDisk(directory(node).resolve("log"))) {
             return LogCheck.run(disk);
         }
     }

@@ -82,7 +82,7 @@ class SecureNetworkTest {
     private String curl(int node, String path, String options) {
         try {
             return machines.shell(4,
-                    "curl -sS -m 30 --cacert " + machines.folder(1) + "/ca.pem -u admin:"
+                    "curl -sS -m 30 --cacert " + machines.directory(1) + "/ca.pem -u admin:"
                             + password + " " + options + " https://" + Machines.address(node)
                             + ":7401" + path
                             + " || true");
@@ -161,14 +161,14 @@ class SecureNetworkTest {
         createCluster("");
         node(3).close();
         var stolen = dir.resolve("stolen");
-        machines.shell(3, "cp -a " + machines.folder(3) + " " + stolen);
+        machines.shell(3, "cp -a " + machines.directory(3) + " " + stolen);
         assertContains("bell ca rotate", machines.run(Exit.OK, 1, "bell remove n3" + WAIT));
         machines.run(Exit.REMOVED, 3, "bell serve");
         var asStolen = "BELLWETHER_DIR=" + stolen + " bell status --node " + Machines.address(1)
                 + ":7401";
         machines.run(Exit.OK, 3, asStolen + WAIT);
 
-        // The old key also lets a folder join under a new ID.
+        // The old key also lets a directory join under a new ID.
         var key = Files.writeString(dir.resolve("stolen.key"), authorityIn(stolen).secretPem());
         machines.run(Exit.OK, 1, "bell ca rotate" + WAIT);
         Await.until("the new certificate",
@@ -188,9 +188,9 @@ class SecureNetworkTest {
         awaitText("has caught up", serve(4, invitation));
     }
 
-    private Authority authorityIn(Path folder) throws StartException, IOException {
+    private Authority authorityIn(Path directory) throws StartException, IOException {
         var backup = dir.resolve("stolen.backup");
-        OfflineTools.backUp(folder, backup);
+        OfflineTools.backUp(directory, backup);
         return requireNonNull(SecuritySettings.of(OfflineTools.securityIn(backup))).authority();
     }
 
@@ -214,7 +214,7 @@ class SecureNetworkTest {
         Await.until("the value on n3",
                 () -> machines.start(3, "bell get k").awaitExit() == Exit.OK);
         assertEquals("later",
-                machines.shell(4, FAKE_TIME + "+2y curl -sS --cacert " + machines.folder(3)
+                machines.shell(4, FAKE_TIME + "+2y curl -sS --cacert " + machines.directory(3)
                         + "/ca.pem -u admin:" + password + " https://" + Machines.address(3)
                         + ":7401/v1/kv/k"));
     }
@@ -276,7 +276,7 @@ class SecureNetworkTest {
                 .awaitExit() == Exit.OK);
         node(2).awaitLine("n2 has caught up");
         assertEquals(Files.readString(authority.resolve("ca.pem")),
-                Files.readString(machines.folder(2).resolve("ca.pem")));
+                Files.readString(machines.directory(2).resolve("ca.pem")));
         awaitAnswer("revision", 2, "/v1/kv/k", "-X PUT -d v");
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A user has tried a secure node once, and its folder is still in the default place.
+/// A user has tried a secure node once, and its directory is still in the default place.
 class StoppedSecureNodeTest {
     private static final String STATUS = "bell status --timeout 60s";
     private static final String OPEN = "1 of 1 voter is up";

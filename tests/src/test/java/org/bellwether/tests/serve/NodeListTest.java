@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.bellwether.cli.Typed;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Machines;
@@ -45,7 +45,7 @@ class NodeListTest {
         return machines.start(machine,
                 "BELLWETHER_DRAIN=0s " + variables + " bell redis-server --requirepass " + PASSWORD
                         + " --appendonly yes --dir "
-                        + Files.createDirectories(machines.folder(machine)));
+                        + Files.createDirectories(machines.directory(machine)));
     }
 
     /// Each node has the list in another order.
@@ -57,7 +57,7 @@ class NodeListTest {
 
     private void saveWithRedis(int machine, String key) throws IOException {
         Files.writeString(
-                Files.createDirectories(machines.folder(machine)).resolve("appendonly.aof"),
+                Files.createDirectories(machines.directory(machine)).resolve("appendonly.aof"),
                 "*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$1\r\n1\r\n".formatted(key.length(), key));
     }
 
@@ -74,7 +74,7 @@ class NodeListTest {
 
     private BellProcess bell(int machine, String arguments) {
         var process = machines.start(machine,
-                "BELLWETHER_DIR=" + machines.folder(machine) + "/bellwether bell " + arguments);
+                "BELLWETHER_DIR=" + machines.directory(machine) + "/bellwether bell " + arguments);
         process.awaitExit();
         return process;
     }
@@ -92,7 +92,7 @@ class NodeListTest {
 
     private void loseVolume(BellProcess node, int machine) throws IOException {
         node.close();
-        Folders.delete(machines.folder(machine));
+        Directories.delete(machines.directory(machine));
     }
 
     @Test
@@ -116,8 +116,8 @@ class NodeListTest {
 
         // The node's own dump.rdb is no data that it brings.
         stop(first);
-        assertTrue(Files.exists(machines.folder(1).resolve("dump.rdb")));
-        Folders.delete(machines.folder(1).resolve("bellwether"));
+        assertTrue(Files.exists(machines.directory(1).resolve("dump.rdb")));
+        Directories.delete(machines.directory(1).resolve("bellwether"));
         first = startListed(1, secret);
         first.awaitLine("serving");
         awaitThreeVoters(1);
@@ -129,7 +129,8 @@ class NodeListTest {
         awaitText(first, "run `bell recover` there");
         stop(third);
         assertEquals(0,
-                bell(3, "recover --force --dir " + machines.folder(3) + "/bellwether").awaitExit());
+                bell(3, "recover --force --dir " + machines.directory(3) + "/bellwether")
+                        .awaitExit());
         startListed(3, secret);
         first.awaitLine("serving");
         assertEquals(":3", ask(1, "INCR kept"));
@@ -188,7 +189,7 @@ class NodeListTest {
             alone.awaitLine("serving");
             assertEquals(":2", ask(1, "INCR n"));
         }
-        machines.shell(1, "cp -a '%s' '%s'".formatted(machines.folder(1), aside.resolve("old")));
+        machines.shell(1, "cp -a '%s' '%s'".formatted(machines.directory(1), aside.resolve("old")));
         nodes = startAll();
         assertEquals(":3", ask(2, "INCR n"));
 
@@ -209,7 +210,7 @@ class NodeListTest {
 
     private BellProcess startOldVolume(BellProcess first, Path aside) throws Exception {
         loseVolume(first, 1);
-        machines.shell(1, "cp -a '%s' '%s'".formatted(aside.resolve("old"), machines.folder(1)));
+        machines.shell(1, "cp -a '%s' '%s'".formatted(aside.resolve("old"), machines.directory(1)));
         return startListed(1, secret);
     }
 
@@ -260,7 +261,7 @@ class NodeListTest {
     }
 
     private String dumpOf(int machine) throws IOException {
-        return Files.readString(machines.folder(machine).resolve("dump.rdb"), ISO_8859_1);
+        return Files.readString(machines.directory(machine).resolve("dump.rdb"), ISO_8859_1);
     }
 
     @Test

@@ -235,7 +235,7 @@ class RedisServerCommandTest {
         var request = "exec 3<>/dev/tcp/%s/6379; echo 'INCR k' >&3; head -1 <&3";
         try (var machines = new Machines(dir, 2)) {
             machines.start(1,
-                    "bell redis-server --dir " + Files.createDirectories(machines.folder(1)))
+                    "bell redis-server --dir " + Files.createDirectories(machines.directory(1)))
                     .awaitLine("serving");
             var refusal = machines.shell(2, request.formatted(Machines.address(1)));
             assertTrue(refusal.startsWith("-DENIED"), refusal);

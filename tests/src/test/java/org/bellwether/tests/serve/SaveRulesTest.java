@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
 import org.bellwether.cli.Typed;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.resp.NeedsRedis;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
@@ -76,7 +76,7 @@ class SaveRulesTest extends SaveFixture {
             stop(node);
         }
         var onlyCopy = Files.move(dump(), elsewhere.resolve("stale"));
-        Folders.delete(volume.resolve("bellwether"));
+        Directories.delete(volume.resolve("bellwether"));
         try (var node = start("1 1"); var client = connect(node)) {
             awaitSaved(client);
             Files.copy(onlyCopy, volume.resolve("bellwether.stale"));
@@ -93,7 +93,7 @@ class SaveRulesTest extends SaveFixture {
             var obstacle = blockSaves();
             assertThrows(JedisDataException.class, client::save);
             long held = client.lastsave();
-            Folders.delete(obstacle);
+            Directories.delete(obstacle);
             Await.until("a later LASTSAVE",
                     () -> client.incr("changes") > 0 && client.lastsave() > held);
             awaitSaved(client);
@@ -111,7 +111,7 @@ class SaveRulesTest extends SaveFixture {
             assertInfo(client, "rdb_last_bgsave_status:err");
             stop(node);
             assertCopyHas("old");
-            Folders.delete(obstacle);
+            Directories.delete(obstacle);
         }
         try (var node = start("1 1"); var client = connect(node)) {
             awaitSaved(client);
@@ -120,7 +120,7 @@ class SaveRulesTest extends SaveFixture {
             client.set("order", "latest");
             Await.until(node::text, () -> Files.notExists(dump()));
             assertRedisRefuses("no");
-            Folders.delete(obstacle);
+            Directories.delete(obstacle);
             awaitSaved(client);
             assertFalse(Files.exists(volume.resolve("bellwether.stale")));
             inRedis(volume, "no", redis -> assertEquals("latest", redis.get("order")));

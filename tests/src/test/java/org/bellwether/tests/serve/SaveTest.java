@@ -14,7 +14,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import org.bellwether.cli.Typed;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.resp.NeedsRedis;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
@@ -97,7 +97,7 @@ class SaveTest extends SaveFixture {
         Files.move(elsewhere.resolve("copy"), dump(), StandardCopyOption.REPLACE_EXISTING);
         assertRefused("have changed");
 
-        Folders.delete(volume.resolve("bellwether"));
+        Directories.delete(volume.resolve("bellwether"));
         Files.move(volume.resolve("bellwether.imported-1/appendonlydir"),
                 volume.resolve("appendonlydir"));
         var time = Files.getLastModifiedTime(dump());
@@ -119,7 +119,7 @@ class SaveTest extends SaveFixture {
             assertThrows(JedisDataException.class, client::save);
             assertInfo(client, "rdb_last_bgsave_status:err");
             assertCopyHas("old");
-            Folders.delete(obstacle);
+            Directories.delete(obstacle);
 
             var backups = Files.createDirectory(elsewhere.resolve("backups"));
             Typed.run(0, "backups", "schedule", backups.toString(), "--node", http);

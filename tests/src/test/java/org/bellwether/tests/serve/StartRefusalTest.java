@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("integration")
 class StartRefusalTest {
     private final int port = Ports.row(2);
-    /// Folders of stopped nodes of two clusters, which the tests copy.
+    /// Directories of stopped nodes of two clusters, which the tests copy.
     private Path stopped;
 
     @BeforeAll
@@ -54,13 +54,13 @@ class StartRefusalTest {
     }
 
     @Test
-    void emptyFolderNeedsNew(@TempDir Path dir) {
+    void emptyDirectoryNeedsNew(@TempDir Path dir) {
         expectExit("--new", "serve", "--dir", dir.resolve("nothing").toString());
         assertFalse(Files.exists(dir.resolve("nothing")));
     }
 
     @Test
-    void folderInUseIsRefused(@TempDir Path dir) {
+    void directoryInUseIsRefused(@TempDir Path dir) {
         try (var first = serveNew(dir)) {
             first.awaitLine("serving");
             expectExit("in use", "serve", "--dir", dir.toString());
@@ -77,7 +77,7 @@ class StartRefusalTest {
     /// The lock file is empty, so users sometimes delete it.
     @Test
     @Tag("long")
-    void folderInUseIsRefusedWithoutItsLockFile(@TempDir Path dir) throws IOException {
+    void directoryInUseIsRefusedWithoutItsLockFile(@TempDir Path dir) throws IOException {
         try (var first = serveNew(dir)) {
             first.awaitLine("serving");
             Files.delete(dir.resolve("log/lock"));
@@ -133,9 +133,10 @@ class StartRefusalTest {
     @Tag("long")
     void sharedAddressIsRefusedBeforeTheClusterIsCreated(String host, String option, String other,
             @TempDir Path dir) {
-        var folder = dir.resolve("new");
-        var same = new ArrayList<>(List.of("--dir", folder.toString(), "--http", host + ":" + port,
-                option, other + ":" + port, "--insecure"));
+        var directory = dir.resolve("new");
+        var same = new ArrayList<>(
+                List.of("--dir", directory.toString(), "--http", host + ":" + port,
+                        option, other + ":" + port, "--insecure"));
         if (!option.equals("--peer")) same.addAll(List.of("--peer", host + ":" + (port + 1)));
         for (var how : List.of(List.of("--new"), List.of("--join", "127.0.0.1:" + (port + 1)))) {
             var command = new ArrayList<>(List.of("serve"));
@@ -144,7 +145,7 @@ class StartRefusalTest {
             var said = Typed.run(Exit.USAGE, command.toArray(String[]::new));
             assertTrue(said.contains("--http " + host + ":" + port + " and " + option), said);
         }
-        assertFalse(Files.exists(folder));
+        assertFalse(Files.exists(directory));
     }
 
     @Test
@@ -184,7 +185,7 @@ class StartRefusalTest {
     }
 
     @Test
-    void damageIsRefusedWithFileAndOffset(@TempDir Path dir) throws IOException {
+    void corruptionIsRefusedWithFileAndOffset(@TempDir Path dir) throws IOException {
         copyNode("a", dir);
         Path segment;
         try (var files = Files.list(dir.resolve("log"))) {
@@ -219,14 +220,14 @@ class StartRefusalTest {
 
     @Test
     @Tag("long")
-    void damagedTablesAreRefusedWithAdvice(@TempDir Path dir) throws IOException {
+    void corruptTablesAreRefusedWithAdvice(@TempDir Path dir) throws IOException {
         copyNode("a", dir);
         var active = dir.resolve("tables").resolve("active");
         var good = Files.readString(active);
         Files.writeString(active, good.replace("version 1", "version 3"));
-        var damaged = expectRefusal("'active'", "serve", "--dir", dir.toString());
-        assertTrue(damaged.contains("is corrupt") && damaged.contains("`bell check`")
-                && damaged.contains("saves what is readable"), damaged);
+        var corrupt = expectRefusal("'active'", "serve", "--dir", dir.toString());
+        assertTrue(corrupt.contains("is corrupt") && corrupt.contains("`bell check`")
+                && corrupt.contains("saves what is readable"), corrupt);
         Files.delete(active);
         Files.createDirectory(active);
         var unreadable = expectRefusal("Is a directory", "serve", "--dir", dir.toString());
@@ -312,7 +313,7 @@ class StartRefusalTest {
         return BellProcess.start(newNode(dir));
     }
 
-    /// Creates the folder of a node that ran and stopped.
+    /// Creates the directory of a node that ran and stopped.
     private void copyNode(String name, Path dir) throws IOException {
         var from = stopped.resolve(name);
         try (var all = Files.walk(from)) {

@@ -18,9 +18,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.disk.Folders;
-import org.bellwether.server.folder.AtomicFile;
-import org.bellwether.server.folder.DataFolder;
+import org.bellwether.disk.Directories;
+import org.bellwether.server.directory.AtomicFile;
+import org.bellwether.server.directory.DataDirectory;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
@@ -87,7 +87,7 @@ class UnattendedStartTest {
 
     private void wipe(int node) throws IOException {
         kill(node);
-        Folders.delete(dir.resolve("n" + node));
+        Directories.delete(dir.resolve("n" + node));
     }
 
     private void awaitLog(int node, String text) {
@@ -136,9 +136,9 @@ class UnattendedStartTest {
         awaitLog(1, "has backups of the earlier cluster");
 
         // The CA is lost too, and a restore was interrupted.
-        Folders.delete(dir.resolve("ca"));
+        Directories.delete(dir.resolve("ca"));
         Typed.run(Exit.OK, "ca", "create", path("ca"));
-        DataFolder.markRestore(dir.resolve("n1"));
+        DataDirectory.markRestore(dir.resolve("n1"));
         for (int node = 1; node <= 3; node++)
             serve(node, "--restore-from", path("backups"));
         awaitLog(1, "applied the cluster file");

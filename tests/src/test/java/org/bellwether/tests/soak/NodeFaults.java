@@ -118,7 +118,7 @@ record NodeFaults(SoakRun run, SharedCluster cluster, Random random) {
         var nodes = cluster.nodes;
         nodes.dismiss(node);
         kill(node);
-        SharedCluster.delete(nodes.folder(node));
+        SharedCluster.delete(nodes.directory(node));
         // The name is unknown if an unanswered attempt has succeeded.
         request("DELETE", "/v1/cluster/members/n" + node, Set.of(200, 404));
         var token = cluster.dir.resolve("token");

@@ -63,7 +63,7 @@ final class ResourceLevels implements SoakApplication {
                     cluster.nodes.call(node.getKey(), "GET", "/metrics", new byte[0]).body(),
                     UTF_8);
             try (var descriptors = Files.list(process.resolve("fd"));
-                    var files = Files.walk(cluster.nodes.folder(node.getKey()))) {
+                    var files = Files.walk(cluster.nodes.directory(node.getKey()))) {
                 samples.add(new EnumMap<>(Map.of(Resource.RESIDENT_MIB, resident,
                         Resource.HEAP_MIB,
                         sumOf(metrics, "jvm_memory_used_bytes\\{.*area=\"heap\".*Old Gen.*}") / MIB,

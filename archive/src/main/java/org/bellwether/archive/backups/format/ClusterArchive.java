@@ -30,7 +30,7 @@ import org.bellwether.storage.TableFormat;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
-/// The backups and the log of one cluster: a folder of objects, compressed and perhaps encrypted.
+/// The backups and the log of one cluster: a directory of objects, compressed and perhaps encrypted.
 /// `docs/formats.md` has their bytes. Any thread may call it, and all methods block.
 public final class ClusterArchive {
     /// A listing of so many objects takes about 60 MB.
@@ -41,7 +41,7 @@ public final class ClusterArchive {
     private static final short GZIP_MAGIC = 0x1f8b;
 
     private final ObjectStore store;
-    private final String folder;
+    private final String directory;
     private final @Nullable ArchiveKey key;
     /// The markers that this instance has listed or written, and has yet to delete.
     private final Set<ArchiveEnd> markers = ConcurrentHashMap.newKeySet();
@@ -70,13 +70,13 @@ public final class ClusterArchive {
     /// @param key null for objects without encryption
     public ClusterArchive(ObjectStore store, ClusterId cluster, @Nullable ArchiveKey key) {
         this.store = store;
-        this.folder = cluster.toString();
+        this.directory = cluster.toString();
         this.key = key;
     }
 
-    /// Returns the clusters that have a folder, the oldest first.
+    /// Returns the clusters that have a directory, the oldest first.
     public static List<ClusterId> clustersIn(ObjectStore store) throws IOException {
-        return store.folders().stream()
+        return store.directories().stream()
                 .filter(name -> name.matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")).sorted()
                 .map(ClusterId::parse).toList();
     }
@@ -116,13 +116,13 @@ public final class ClusterArchive {
                 if (markers.size() < MARKERS_MAX) markers.add(marker);
             }
         };
-        store.list(folder, "end-", "", collect);
-        store.list(folder, "full-", "", collect);
-        store.list(folder, "log-", fromIndex == 0 ? "" : LogPart.nameBefore(fromIndex), collect);
+        store.list(directory, "end-", "", collect);
+        store.list(directory, "full-", "", collect);
+        store.list(directory, "log-", fromIndex == 0 ? "" : LogPart.nameBefore(fromIndex), collect);
         if (count[0] > OBJECTS_MAX) {
             throw new IOException(
                     "the directory %s has %d objects, and the limit is %d: delete the oldest"
-                            .formatted(folder, count[0], OBJECTS_MAX));
+                            .formatted(directory, count[0], OBJECTS_MAX));
         }
         Predicate<FullBackup> isChecked = backup -> marks.contains(backup.name());
         var listing = new ArchiveListing(backups.stream().filter(isChecked).toList(),
@@ -133,7 +133,7 @@ public final class ClusterArchive {
     /// Whether there is a checked backup of this entry or a later one. It does not list the log.
     public boolean hasBackupFrom(long index) throws IOException {
         var isFound = new AtomicBoolean();
-        store.list(folder, "full-", "", (name, _) -> {
+        store.list(directory, "full-", "", (name, _) -> {
             var marked = FullBackup.markedBy(name);
             if (marked != null && marked.index() >= index) isFound.set(true);
         });
@@ -145,7 +145,7 @@ public final class ClusterArchive {
     /// Begins an object and discards it. That fails in a read-only directory, and sends nothing to
     /// a bucket. After a crash, [#deleteUnfinished] removes the rest.
     public void tryCreating() throws IOException {
-        store.create(folder, "full-trial").close();
+        store.create(directory, "full-trial").close();
     }
 
     /// Uploads a backup, reads it back, and marks it as checked.
@@ -153,15 +153,15 @@ public final class ClusterArchive {
         write(backup.name(), tables);
         try {
             verify(backup);
-        } catch (DamagedObjectException damaged) {
-            store.delete(folder, backup.name());
-            throw damaged;
+        } catch (CorruptObjectException corrupt) {
+            store.delete(directory, backup.name());
+            throw corrupt;
         }
         mark(backup.name() + FullBackup.CHECKED);
     }
 
     private void mark(String name) throws IOException {
-        try (var mark = store.create(folder, name)) {
+        try (var mark = store.create(directory, name)) {
             mark.content().write('\n');
             mark.commit();
         }
@@ -181,7 +181,7 @@ public final class ClusterArchive {
         outdated.forEach(markers::remove);
         var deletions = new Deletions();
         for (var marker : outdated)
-            deletions.add(() -> store.delete(folder, marker.name()));
+            deletions.add(() -> store.delete(directory, marker.name()));
         try {
             deletions.run();
         } catch (IOException ignored) {
@@ -189,18 +189,18 @@ public final class ClusterArchive {
         }
     }
 
-    /// @throws DamagedObjectException if the part was deleted
+    /// @throws CorruptObjectException if the part was deleted
     public void checkOrDelete(LogPart part) throws IOException {
         try {
             verify(part);
-        } catch (DamagedObjectException damaged) {
+        } catch (CorruptObjectException corrupt) {
             delete(part);
-            throw damaged;
+            throw corrupt;
         }
     }
 
     private void write(String name, ContentWriter<OutputStream> writer) throws IOException {
-        try (var object = store.create(folder, name)) {
+        try (var object = store.create(directory, name)) {
             var stored = key == null
                     ? object.content()
                     : key.encrypt(pathOf(name), object.content());
@@ -231,17 +231,17 @@ public final class ClusterArchive {
 
     /// The mark goes first, so that a marked backup is always there.
     public void delete(FullBackup backup) throws IOException {
-        store.delete(folder, backup.name() + FullBackup.CHECKED);
-        store.delete(folder, backup.name());
+        store.delete(directory, backup.name() + FullBackup.CHECKED);
+        store.delete(directory, backup.name());
     }
 
     public void delete(LogPart part) throws IOException {
-        store.delete(folder, part.name());
+        store.delete(directory, part.name());
     }
 
     /// Removes the unfinished uploads of backups, and of the log up to an index.
     public void deleteUnfinished(long throughIndex) throws IOException {
-        store.deleteUnfinished(folder, name -> {
+        store.deleteUnfinished(directory, name -> {
             var part = LogPart.named(name, 0);
             var marker = ArchiveEnd.named(name);
             if (marker != null) return marker.index() <= throughIndex;
@@ -265,14 +265,14 @@ public final class ClusterArchive {
         try {
             verify(object);
             return null;
-        } catch (DamagedObjectException | WrongKeyException unreadable) {
+        } catch (CorruptObjectException | WrongKeyException unreadable) {
             return Defect.of(unreadable);
         }
     }
 
     /// Reads only the head of a backup.
     public TableFormat.Head headOf(FullBackup backup) throws IOException {
-        try (var stored = store.open(folder, backup.name());
+        try (var stored = store.open(directory, backup.name());
                 var in = decoded(backup.name(), stored)) {
             return decode(backup.name(), () -> TableFormat.readHead(in::readNBytes));
         }
@@ -281,7 +281,7 @@ public final class ClusterArchive {
     /// Passes all rows of a backup on, and checks them.
     public TableFormat.Head read(FullBackup backup, View.Visitor rows) throws IOException {
         var refusal = new AtomicReference<@Nullable RuntimeException>();
-        try (var stored = store.open(folder, backup.name());
+        try (var stored = store.open(directory, backup.name());
                 var in = decoded(backup.name(), stored)) {
             return decode(backup.name(), () -> {
                 var head = TableFormat.read(in::readNBytes, (rowKey, row) -> {
@@ -296,18 +296,18 @@ public final class ClusterArchive {
                     throw new IOException("it is not the state of entry " + backup.index());
                 return requireEnd(in, head);
             });
-        } catch (DamagedObjectException damaged) {
-            // A full disk of the receiver is no damage of the backup.
+        } catch (CorruptObjectException corrupt) {
+            // A full disk of the receiver is no corruption of the backup.
             var ofReceiver = refusal.get();
             if (ofReceiver != null) throw ofReceiver;
-            throw damaged;
+            throw corrupt;
         }
     }
 
     /// Passes all entries of a part on, and checks them.
     public void read(LogPart part, LogPart.EntrySink entries) throws IOException {
         var name = part.name();
-        try (var stored = store.open(folder, name);
+        try (var stored = store.open(directory, name);
                 var in = new DataInputStream(decoded(name, stored))) {
             decode(name, () -> part.readHead(in));
             for (long index = part.first(); index <= part.last(); index++) {
@@ -344,18 +344,18 @@ public final class ClusterArchive {
         });
     }
 
-    /// Reports as damage each failure that comes neither from the store nor from the key.
+    /// Reports as corruption each failure that comes neither from the store nor from the key.
     private <T> T decode(String name, Decoding<T> decoding) throws IOException {
         try {
             return decoding.run();
         } catch (ObjectStoreException | WrongKeyException other) {
             throw other;
         } catch (IOException | StorageException | IllegalArgumentException wrong) {
-            throw new DamagedObjectException(pathOf(name), wrong);
+            throw new CorruptObjectException(pathOf(name), wrong);
         }
     }
 
     private String pathOf(String name) {
-        return folder + "/" + name;
+        return directory + "/" + name;
     }
 }

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Where backups are: a folder, or a prefix in a bucket. Its text has no secrets.
+/// Where backups are: a directory, or a prefix in a bucket. Its text has no secrets.
 public sealed interface ArchiveLocation {
     /// Makes no request yet. A bucket retries a failed request only for a few seconds.
     default ObjectStore open() throws IOException {
@@ -28,14 +28,14 @@ public sealed interface ArchiveLocation {
                 || text.chars().anyMatch(Character::isISOControl))
             throw new IllegalArgumentException(
                     "backups are in a directory, or in s3://BUCKET/PREFIX");
-        return new Folder(Path.of(text));
+        return new Directory(Path.of(text));
     }
 
-    /// A folder that exists.
-    record Folder(Path path) implements ArchiveLocation {
+    /// A directory that exists.
+    record Directory(Path path) implements ArchiveLocation {
         @Override
         public ObjectStore open(RetryListener retries) {
-            return new FolderObjects(path);
+            return new DirectoryObjects(path);
         }
 
         @Override

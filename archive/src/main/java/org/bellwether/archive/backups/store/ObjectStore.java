@@ -7,33 +7,33 @@ import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
-/// Named objects in folders of one level, in a bucket or on a file system. Any thread may call it.
+/// Named objects in directories of one level, in a bucket or on a file system. Any thread may call it.
 ///
 /// Its methods and streams block, and report each failure of the medium as an [ObjectStoreException].
 public interface ObjectStore extends AutoCloseable {
-    /// Returns the names of the folders.
-    List<String> folders() throws IOException;
+    /// Returns the names of the directories.
+    List<String> directories() throws IOException;
 
-    /// Passes the name and the size of each object in a folder, in any order. Objects that are created
+    /// Passes the name and the size of each object in a directory, in any order. Objects that are created
     /// or deleted meanwhile may be left out.
     ///
     /// @param prefix with which the names begin
     /// @param after  only names that sort after this text; empty for all
-    void list(String folder, String prefix, String after, ObjLongConsumer<String> objects)
+    void list(String directory, String prefix, String after, ObjLongConsumer<String> objects)
             throws IOException;
 
-    InputStream open(String folder, String name) throws IOException;
+    InputStream open(String directory, String name) throws IOException;
 
     /// Begins an object, which is invisible until it is committed.
-    NewObject create(String folder, String name) throws IOException;
+    NewObject create(String directory, String name) throws IOException;
 
     /// Does nothing if the object is absent.
-    void delete(String folder, String name) throws IOException;
+    void delete(String directory, String name) throws IOException;
 
     /// Removes what processes have left of objects that they did not commit.
     ///
     /// @param names chooses among those objects
-    void deleteUnfinished(String folder, Predicate<String> names) throws IOException;
+    void deleteUnfinished(String directory, Predicate<String> names) throws IOException;
 
     @Override
     void close();

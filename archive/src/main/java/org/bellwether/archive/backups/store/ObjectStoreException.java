@@ -3,7 +3,7 @@ package org.bellwether.archive.backups.store;
 import java.io.IOException;
 import java.io.Serial;
 
-/// A failure of a bucket or a folder, which says nothing about the content of an object. Its message
+/// A failure of a bucket or a directory, which says nothing about the content of an object. Its message
 /// has no credentials, and it has no cause that could have some.
 public final class ObjectStoreException extends IOException {
     @Serial

@@ -34,8 +34,8 @@ final class S3Objects implements ObjectStore {
         this.requests = new S3Requests(bucket.name(), new S3Clients(bucket, environment), retries);
     }
 
-    private String keyOf(String folder, String name) {
-        return bucket.prefix() + folder + "/" + name;
+    private String keyOf(String directory, String name) {
+        return bucket.prefix() + directory + "/" + name;
     }
 
     private void listPages(String prefix, @Nullable String after,
@@ -52,20 +52,20 @@ final class S3Objects implements ObjectStore {
     }
 
     @Override
-    public List<String> folders() throws IOException {
+    public List<String> directories() throws IOException {
         var prefix = bucket.prefix();
         var names = new ArrayList<String>();
         listPages(prefix, null, page -> {
-            for (var folder : page.commonPrefixes())
-                names.add(folder.prefix().substring(prefix.length()).replace("/", ""));
+            for (var directory : page.commonPrefixes())
+                names.add(directory.prefix().substring(prefix.length()).replace("/", ""));
         });
         return names;
     }
 
     @Override
-    public void list(String folder, String prefix, String after, ObjLongConsumer<String> objects)
+    public void list(String directory, String prefix, String after, ObjLongConsumer<String> objects)
             throws IOException {
-        var path = keyOf(folder, "");
+        var path = keyOf(directory, "");
         listPages(path + prefix, after.isEmpty() ? null : path + after, page -> {
             for (var object : page.contents())
                 objects.accept(object.key().substring(path.length()), object.size());
@@ -73,8 +73,8 @@ final class S3Objects implements ObjectStore {
     }
 
     @Override
-    public InputStream open(String folder, String name) {
-        var key = keyOf(folder, name);
+    public InputStream open(String directory, String name) {
+        var key = keyOf(directory, name);
         return new PieceInput() {
             private long offset;
 
@@ -104,20 +104,20 @@ final class S3Objects implements ObjectStore {
     }
 
     @Override
-    public NewObject create(String folder, String name) {
-        return new S3Upload(requests, bucket, keyOf(folder, name));
+    public NewObject create(String directory, String name) {
+        return new S3Upload(requests, bucket, keyOf(directory, name));
     }
 
     @Override
-    public void delete(String folder, String name) throws IOException {
-        var key = keyOf(folder, name);
+    public void delete(String directory, String name) throws IOException {
+        var key = keyOf(directory, name);
         requests.remove("delete", key,
                 s3 -> s3.deleteObject(it -> it.bucket(bucket.name()).key(key)));
     }
 
     @Override
-    public void deleteUnfinished(String folder, Predicate<String> names) throws IOException {
-        var prefix = keyOf(folder, "");
+    public void deleteUnfinished(String directory, Predicate<String> names) throws IOException {
+        var prefix = keyOf(directory, "");
         // One page has 1,000 uploads. The next call gets the rest.
         var uploads = requests.sendOnce("list the uploads to", prefix,
                 s3 -> s3.listMultipartUploads(it -> it.bucket(bucket.name()).prefix(prefix))

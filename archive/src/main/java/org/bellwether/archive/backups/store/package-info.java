@@ -1,4 +1,4 @@
-/// Objects in a folder or in a bucket of S3.
+/// Objects in a directory or in a bucket of S3.
 @NullMarked
 package org.bellwether.archive.backups.store;
 

@@ -18,7 +18,7 @@ public final class Spool implements AutoCloseable {
     /// A file that is read to its end begins anew from this size on.
     private static final long REUSED_BYTES = 8 << 20;
 
-    private final Path folder;
+    private final Path directory;
     private final FileChannel file;
     private final LongAdder appendedBytes;
     private long readAt;
@@ -27,25 +27,25 @@ public final class Spool implements AutoCloseable {
     private boolean isAwaited;
     private boolean isClosed;
 
-    Spool(Path folder, LongAdder appendedBytes) {
+    Spool(Path directory, LongAdder appendedBytes) {
         this.appendedBytes = appendedBytes;
-        this.folder = folder;
+        this.directory = directory;
         try {
-            this.file = createFile(folder);
+            this.file = createFile(directory);
         } catch (IOException failed) {
-            throw failure(folder, failed);
+            throw failure(directory, failed);
         }
     }
 
-    public static FileChannel createFile(Path folder) throws IOException {
-        return FileChannel.open(Files.createTempFile(folder, "bell-import", null),
+    public static FileChannel createFile(Path directory) throws IOException {
+        return FileChannel.open(Files.createTempFile(directory, "bell-import", null),
                 StandardOpenOption.READ, StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE);
     }
 
-    public static ImportException failure(Path folder, IOException why) {
+    public static ImportException failure(Path directory, IOException why) {
         return new ImportException(ImportException.Kind.NO_SPOOL,
-                "cannot keep the source's data in " + folder
+                "cannot keep the source's data in " + directory
                         + " (--spool names another directory): "
                         + ImportException.reasonOf(why));
     }
@@ -110,7 +110,7 @@ public final class Spool implements AutoCloseable {
             while (bytes.hasRemaining())
                 writeAt += file.write(bytes, writeAt);
         } catch (IOException failed) {
-            throw failure(folder, failed);
+            throw failure(directory, failed);
         }
         notifyAll();
     }
@@ -130,7 +130,7 @@ public final class Spool implements AutoCloseable {
             readAt += count;
             return count;
         } catch (IOException failed) {
-            throw failure(folder, failed);
+            throw failure(directory, failed);
         }
     }
 

@@ -87,8 +87,8 @@ final class ReplicaFeed implements ShardFeed {
         try {
             new RdbFileReader(new RespInput(file.inputFromStart()).asSource(), file.size(),
                     run.rules.checking(visitor)).read();
-        } catch (RdbFormatException damaged) {
-            throw ImportException.refused("the snapshot of " + shard + ", " + damaged.getMessage()
+        } catch (RdbFormatException corrupt) {
+            throw ImportException.refused("the snapshot of " + shard + ", " + corrupt.getMessage()
                     + "; with --scan, --exclude can skip a key of any type");
         }
     }

@@ -44,7 +44,7 @@ class ClusterArchiveTest {
         var key = secret.isEmpty()
                 ? null
                 : ArchiveKey.read(Files.writeString(dir.resolve("key"), secret.repeat(32) + "\n"));
-        return new ClusterArchive(new ArchiveLocation.Folder(dir).open(), CLUSTER, key);
+        return new ClusterArchive(new ArchiveLocation.Directory(dir).open(), CLUSTER, key);
     }
 
     private Path write(ClusterArchive archive) throws IOException {
@@ -65,7 +65,7 @@ class ClusterArchiveTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a"})
-    void changedOrShortenedObjectIsDamaged(String secret) throws IOException {
+    void changedOrShortenedObjectIsCorrupt(String secret) throws IOException {
         var archive = archive(secret);
         var file = write(archive);
         assertArrayEquals(payloads.toArray(), read(archive, PART).toArray());
@@ -77,13 +77,13 @@ class ClusterArchiveTest {
             var changed = whole.clone();
             changed[at] ^= (byte) 0xff;
             Files.write(file, changed);
-            assertThrows(DamagedObjectException.class, () -> read(archive, PART),
+            assertThrows(CorruptObjectException.class, () -> read(archive, PART),
                     "seed " + SEED + ", at " + at);
             lengths.add(at);
         }
         for (int length : lengths) {
             Files.write(file, Arrays.copyOf(whole, length));
-            assertThrows(DamagedObjectException.class, () -> archive.checkOrDelete(PART),
+            assertThrows(CorruptObjectException.class, () -> archive.checkOrDelete(PART),
                     "seed " + SEED + ", length " + length);
             assertFalse(Files.exists(file));
         }
@@ -95,12 +95,12 @@ class ClusterArchiveTest {
         var bytes = Files.readAllBytes(file);
         bytes[ArchiveKey.MAGIC.length] ^= 1;
         Files.write(file, bytes);
-        assertThrows(DamagedObjectException.class, () -> read(archive("a"), PART));
+        assertThrows(CorruptObjectException.class, () -> read(archive("a"), PART));
         assertThrows(WrongKeyException.class, () -> read(archive("b"), PART));
     }
 
     @Test
-    void wrongKeyIsNoDamage() throws IOException {
+    void wrongKeyIsNoCorruption() throws IOException {
         var file = write(archive("a"));
         assertThrows(WrongKeyException.class, () -> archive("b").checkOrDelete(PART));
         assertThrows(WrongKeyException.class, () -> archive("").checkOrDelete(PART));
@@ -119,7 +119,7 @@ class ClusterArchiveTest {
             for (var encoding : List.of(UTF_8, UTF_16LE, UTF_16BE))
                 saved.add((SavedText.BYTE_ORDER_MARK + lines).getBytes(encoding));
         }
-        var store = new ArchiveLocation.Folder(dir).open();
+        var store = new ArchiveLocation.Directory(dir).open();
         for (var original : saved) {
             var id = keyOf(original).id();
             for (var copy : saved)
@@ -148,13 +148,13 @@ class ClusterArchiveTest {
         var file = write(archive);
         var later = new LogPart(PART.first(), PART.last(), 2000, 0);
         Files.move(file, file.resolveSibling(later.name()));
-        assertThrows(DamagedObjectException.class, () -> read(archive, later));
+        assertThrows(CorruptObjectException.class, () -> read(archive, later));
     }
 
     @Test
     void backupThatFailsItsCheckLeavesNothing() throws IOException {
         var archive = archive("");
-        assertThrows(DamagedObjectException.class,
+        assertThrows(CorruptObjectException.class,
                 () -> archive.add(new FullBackup(1, 1, 1, 0), out -> out.write(new byte[100])));
         try (var files = Files.list(dir.resolve(CLUSTER.toString()))) {
             assertEquals(List.of(), files.toList());

@@ -94,7 +94,7 @@ class S3ObjectsTest {
 
     private void succeedOnce() throws IOException {
         answer(200, EMPTY_LIST);
-        assertEquals(List.of(), store.folders());
+        assertEquals(List.of(), store.directories());
     }
 
     private String read() throws IOException {
@@ -142,7 +142,7 @@ class S3ObjectsTest {
     void firstRequestIsRetriedOnlyIfThrottled() {
         refuse(503, "SlowDown");
         refuse(502, "BadGateway");
-        assertFails("BadGateway", store::folders);
+        assertFails("BadGateway", store::directories);
     }
 
     @Test
@@ -152,7 +152,7 @@ class S3ObjectsTest {
             Thread.currentThread().interrupt();
             return true;
         })) {
-            assertFails("SlowDown", stopping::folders);
+            assertFails("SlowDown", stopping::directories);
         } finally {
             assertTrue(Thread.interrupted());
         }
@@ -219,7 +219,7 @@ class S3ObjectsTest {
         try (var configured = open(Map.of(variable, "fr-par"), _ -> false)) {
             for (int i = 0; i < 2; i++) {
                 answer(200, EMPTY_LIST);
-                assertEquals(List.of(), configured.folders());
+                assertEquals(List.of(), configured.directories());
             }
         }
         assertEquals(List.of("fr-par", "us-east-1", "us-east-1"), headers.stream()
@@ -230,7 +230,7 @@ class S3ObjectsTest {
     void proxyGetsItsPassword_andErrorsNameOnlyItsAddress() throws IOException {
         refuse(502, "BadGateway");
         try (var proxied = open(Map.of("http_proxy", "http://u:p@" + address), _ -> false)) {
-            assertFails("BadGateway, through the proxy " + address, proxied::folders);
+            assertFails("BadGateway, through the proxy " + address, proxied::directories);
         }
         assertEquals("Basic dTpw", headers.getFirst().getFirst("Proxy-Authorization"));
     }

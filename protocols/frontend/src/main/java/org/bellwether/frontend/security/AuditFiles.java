@@ -17,21 +17,21 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.frontend.json.JsonValues;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the audit log in a folder: one JSON object per line. Lines are only appended. Each kind of record has a file of its
+/// Stores the audit log in a directory: one JSON object per line. Lines are only appended. Each kind of record has a file of its
 /// own, so that a flood of logins cannot displace the changes. A full file replaces the one that was full before it.
 ///
 /// Blocks, so it is not for the event loop.
 public final class AuditFiles {
-    /// In the data folder of a node.
-    public static final String FOLDER = "audit";
+    /// In the data directory of a node.
+    public static final String DIRECTORY = "audit";
     static final long FILE_BYTES_MAX = 8 << 20;
     private static final int TAIL_BYTES = 256 * 1024;
 
-    private final Path folder;
+    private final Path directory;
     private final long fileBytesMax;
 
     /// The files of the audit log.
@@ -43,13 +43,13 @@ public final class AuditFiles {
         }
     }
 
-    /// @param dir the data folder of the node
+    /// @param dir the data directory of the node
     public AuditFiles(Path dir) {
         this(dir, FILE_BYTES_MAX);
     }
 
     AuditFiles(Path dir, long fileBytesMax) {
-        this.folder = dir.resolve(FOLDER);
+        this.directory = dir.resolve(DIRECTORY);
         this.fileBytesMax = fileBytesMax;
     }
 
@@ -57,14 +57,14 @@ public final class AuditFiles {
     ///
     /// @param count how often it has happened
     public void append(Kind kind, Instant time, AuditRecord record, long count) throws IOException {
-        Folders.create(folder);
-        var file = folder.resolve(kind.fileName());
+        Directories.create(directory);
+        var file = directory.resolve(kind.fileName());
         var line = ByteBuffer.wrap(line(time, record, count));
         if (Files.exists(file) && Files.size(file) + line.remaining() > fileBytesMax)
             Files.move(file, full(kind), StandardCopyOption.REPLACE_EXISTING);
         try (var out = FileChannel.open(file,
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
-                Folders.forNewFile(file))) {
+                Directories.forNewFile(file))) {
             long end = out.size();
             try {
                 while (line.hasRemaining())
@@ -79,7 +79,7 @@ public final class AuditFiles {
     }
 
     private Path full(Kind kind) {
-        return folder.resolve(kind.fileName() + ".1");
+        return directory.resolve(kind.fileName() + ".1");
     }
 
     private static byte[] line(Instant time, AuditRecord record, long count) {
@@ -101,7 +101,7 @@ public final class AuditFiles {
 
     /// Returns the latest whole lines, at most 256 KiB.
     byte[] tail(Kind kind) throws IOException {
-        byte[] newer = end(folder.resolve(kind.fileName()), TAIL_BYTES);
+        byte[] newer = end(directory.resolve(kind.fileName()), TAIL_BYTES);
         byte[] older = end(full(kind), TAIL_BYTES - newer.length);
         byte[] both = ByteBuffer.allocate(older.length + newer.length).put(older).put(newer)
                 .array();

@@ -62,7 +62,7 @@ public final class ClusterSecurity implements AutoCloseable {
     }
 
     /// @param loop the node's event loop
-    /// @param dir  the node's data folder, for the audit log. Nothing is written while the cluster is open
+    /// @param dir  the node's data directory, for the audit log. Nothing is written while the cluster is open
     public ClusterSecurity(Executor loop, SecurityRecord atStart, Path dir) {
         this.audit = new AuditLog(new AuditFiles(dir), loop);
         this.passwords = new PasswordChecks(loop, failures);

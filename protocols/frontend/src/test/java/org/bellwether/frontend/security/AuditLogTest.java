@@ -45,7 +45,7 @@ class AuditLogTest {
         files.append(Kind.CHANGES, Instant.EPOCH, AuditRecord.ofNode("restore", ""), 1);
         for (int i = 0; i < 500; i++)
             files.append(Kind.LOGINS, Instant.EPOCH, AuditRecord.ofNode("login", "no" + i), 1);
-        try (var all = Files.list(dir.resolve(AuditFiles.FOLDER))) {
+        try (var all = Files.list(dir.resolve(AuditFiles.DIRECTORY))) {
             assertTrue(all.mapToLong(file -> file.toFile().length()).sum() < 4_100);
         }
         assertEquals(1, lines(Kind.CHANGES).size());
@@ -72,7 +72,7 @@ class AuditLogTest {
 
     @Test
     void lostRecordsAreReportedWhenTheDiskWorksAgain() throws IOException {
-        var obstacle = Files.createFile(dir.resolve(AuditFiles.FOLDER));
+        var obstacle = Files.createFile(dir.resolve(AuditFiles.DIRECTORY));
         try (var log = new AuditLog(new AuditFiles(dir), Runnable::run)) {
             log.addChange(AuditRecord.ofNode("first", ""));
             var tried = new CompletableFuture<byte @Nullable []>();

@@ -23,7 +23,7 @@ import org.bellwether.http.exchange.Routes;
 import org.bellwether.redis.glob.Glob;
 import org.jspecify.annotations.Nullable;
 
-/// Serves `GET /v1/keys`: the keys of all types in one database, as a folder shows its files. Unlike a
+/// Serves `GET /v1/keys`: the keys of all types in one database, as a directory shows its files. Unlike a
 /// listing, its pages hold nothing in the node, and need not show one moment. With `match`, it lists only
 /// the keys that match a pattern. As with Redis's `SCAN`, a page may then be empty although more follow.
 public final class KeyTreeRoute {

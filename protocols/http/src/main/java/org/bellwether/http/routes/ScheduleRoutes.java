@@ -72,7 +72,7 @@ public final class ScheduleRoutes {
         } catch (IllegalArgumentException invalid) {
             throw BadRequest.of(String.valueOf(invalid.getMessage()));
         }
-        var refusal = schedule.to() instanceof ArchiveLocation.Folder(var dir)
+        var refusal = schedule.to() instanceof ArchiveLocation.Directory(var dir)
                 ? ServiceSandbox.refusalOf(dir)
                 : null;
         if (refusal != null) throw BadRequest.of(refusal);

@@ -40,7 +40,7 @@ final class FunctionDump {
                     throw new CommandError("ERR given type is not a function");
                 codes.add(Bytes.wrap(in.readString()));
             }
-        } catch (RdbFormatException damaged) {
+        } catch (RdbFormatException corrupt) {
             throw new CommandError("ERR can not read data type");
         }
         return codes;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sends one family of commands to a real Redis and to a node. Replies and keyspace events must be the same. Commands and
-/// options come from Redis's `COMMAND DOCS`, and each of them must succeed at least once; some requests are damaged on purpose.
+/// options come from Redis's `COMMAND DOCS`, and each of them must succeed at least once; some requests are corrupt on purpose.
 ///
 /// `-Dbellwether.differential.sequences=N` sets the number of conversations, `-Dbellwether.differential.seed=S` the seed.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -147,7 +147,7 @@ class DumpDifferentialTest extends CollectionDifferential {
     }
 
     @Test
-    void damagedPayloadsLeaveTheKeyAsItIs() throws IOException {
+    void corruptPayloadsLeaveTheKeyAsItIs() throws IOException {
         reset(2);
         ours.say("SET k old");
         for (var body : List.of("", "07", "0100", "0102" + "0161", "0181ffffffffffffffff",

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// `PFCOUNT` of one key changes the value in Redis. Tests that compare bytes therefore count a key together with a missing one.
 @NeedsRedis
 class HyperLogLogDifferentialTest extends CollectionDifferential {
-    private static final String DAMAGED = "-INVALIDOBJ Corrupted HLL object detected";
+    private static final String CORRUPT = "-INVALIDOBJ Corrupted HLL object detected";
     private static final String STALE_COUNT = "\0\0\0\0\0\0\0\u0080";
     private static final String SPARSE_HEADER = "HYLL\1\0\0\0" + STALE_COUNT;
 
@@ -119,30 +119,30 @@ class HyperLogLogDifferentialTest extends CollectionDifferential {
         for (int runs : List.of(2, 140_000)) {
             ours.call("SET", "a", SPARSE_HEADER + "\u007f\u00ff".repeat(runs) + "\u0080");
             for (var line : List.of("PFCOUNT a", "PFCOUNT a b", "PFMERGE b a", "PFMERGE a"))
-                assertEquals(DAMAGED, ours.say(line));
+                assertEquals(CORRUPT, ours.say(line));
         }
-        assertEquals(DAMAGED, ours.say("PFADD a x"));
+        assertEquals(CORRUPT, ours.say("PFADD a x"));
     }
 
     @Test
-    void damagedValuesGetTheRepliesOfRedis() throws IOException {
-        damage(1, 20);
+    void corruptValuesGetTheRepliesOfRedis() throws IOException {
+        corrupt(1, 20);
     }
 
     @Test
     @Tag("long")
-    void manyDamagedValuesGetTheRepliesOfRedis() throws IOException {
+    void manyCorruptValuesGetTheRepliesOfRedis() throws IOException {
         for (int seed = 2; seed < 50; seed++)
-            damage(seed, 100);
+            corrupt(seed, 100);
     }
 
-    private void damage(long seed, int rounds) throws IOException {
+    private void corrupt(long seed, int rounds) throws IOException {
         reset(2);
         random = new SplittableRandom(seed);
         add("whole", oneOf(List.of(0, 3, 30, 300, 1_640, 3_000)));
         var whole = (String) theirs.say("GET whole");
         for (int i = 0; i < rounds; i++) {
-            assertSame("SET", "a", damaged(whole));
+            assertSame("SET", "a", corrupted(whole));
             assertSame("PFCOUNT", "a");
             var value = (String) ours.say("GET a");
             assertSame("SET", "a", value);
@@ -175,7 +175,7 @@ class HyperLogLogDifferentialTest extends CollectionDifferential {
         return false;
     }
 
-    private String damaged(String whole) {
+    private String corrupted(String whole) {
         var value = new StringBuilder(whole);
         for (int i = random.nextInt(3); i >= 0 && !value.isEmpty(); i--) {
             int end = random.nextInt(5) == 0 ? Math.min(18, value.length()) : value.length();

@@ -7,8 +7,8 @@ import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.storage.StorageCongestedException;
-import org.bellwether.storage.StorageDamagedException;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.TableCorruption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,19 +27,19 @@ public final class BackgroundThread {
         this.context = context;
     }
 
-    /// Runs a task on this node's tables. Damage that it meets starts their repair.
+    /// Runs a task on this node's tables. Corruption that it meets starts their repair.
     ///
     /// @param task   may block
     /// @param failed called on the loop instead of `done`
     public <T> void run(Callable<T> task, Consumer<T> done, Consumer<Exception> failed) {
         build(task, done, failure -> {
-            if (failure instanceof StorageDamagedException damaged)
-                context.tablesDamaged(TableDamage.badBlock(damaged));
+            if (failure instanceof CorruptStorageException corrupt)
+                context.tablesCorrupted(TableCorruption.badBlock(corrupt));
             failed.accept(failure);
         });
     }
 
-    /// Like [#run], for a task that builds new tables, whose damage says nothing about the present ones.
+    /// Like [#run], for a task that builds new tables, whose corruption says nothing about the present ones.
     public <T> void build(Callable<T> task, Consumer<T> done, Consumer<Exception> failed) {
         thread.execute(() -> {
             try {
@@ -62,7 +62,7 @@ public final class BackgroundThread {
                 log.warn("cannot read the stored data for a client: {}", failure.toString());
             failed.accept("the keys could not be read" + switch (failure) {
                 case StorageCongestedException _ -> ", because too many writes are pending";
-                case StorageDamagedException _ -> ", because this node's data is corrupt";
+                case CorruptStorageException _ -> ", because this node's data is corrupt";
                 default -> "; the node's log says why";
             });
         });

@@ -25,15 +25,15 @@ import org.bellwether.node.snapshots.SnapshotSource;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Storage;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replaces this node's tables by a snapshot from another node, if they are damaged or differ from
+/// Replaces this node's tables by a snapshot from another node, if they are corrupt or differ from
 /// the majority's ([Divergence]).
 ///
 /// The log and the ballot are not in doubt, so the node keeps its identity, votes and stores
@@ -52,7 +52,7 @@ public final class TableRepair {
     private static final int RETRY_HEARTBEATS = 5;
     private static final int CHECK_HEARTBEATS = 100;
     /// A dying disk must not keep the other nodes sending snapshots. After so many repairs, each
-    /// waits twice as long as the one before, until a day has passed without damage.
+    /// waits twice as long as the one before, until a day has passed without corruption.
     private static final int REPAIRS_WITHOUT_PAUSE = 3;
     private static final Duration PAUSE_MIN = Duration.ofMinutes(1);
     private static final int PAUSE_DOUBLINGS_MAX = 6;
@@ -73,7 +73,7 @@ public final class TableRepair {
 
     private RepairState state = SOUND;
     /// The three reasons for a repair last until it ends.
-    private @Nullable TableDamage damage;
+    private @Nullable TableCorruption corruption;
     /// How the tables differ from the majority's.
     private @Nullable String difference;
     private boolean wasDropped;
@@ -110,9 +110,9 @@ public final class TableRepair {
         this.events = events;
         this.fetch = fetch;
         this.owner = owner;
-        var atStart = storage.damageAtStart();
-        this.wasDropped = DropMark.DAMAGE.equals(atStart);
-        this.damage = wasDropped ? null : atStart;
+        var atStart = storage.corruptionAtStart();
+        this.wasDropped = DropMark.CORRUPTION.equals(atStart);
+        this.corruption = wasDropped ? null : atStart;
         if (atStart != null) state = atStart.allowsServing() ? BAD_BLOCK : MISSING;
     }
 
@@ -124,13 +124,14 @@ public final class TableRepair {
 
     /// Called once Raft runs.
     public void start(Raft raft) {
-        if (damage != null) addEvent(damage);
+        if (corruption != null) addEvent(corruption);
         tolerateIfAlone(raft);
     }
 
     private void tolerateIfAlone(Raft raft) {
-        Consumer<StorageDamagedException> report = failure -> loop
-                .execute(() -> context.guard(() -> damaged(TableDamage.badBlock(failure))));
+        Consumer<CorruptStorageException> report = failure -> loop
+                .execute(
+                        () -> context.guard(() -> onCorruption(TableCorruption.badBlock(failure))));
         unreadable.reportTo(raft.membership().isSoleVoter(self) ? report : null);
     }
 
@@ -140,20 +141,20 @@ public final class TableRepair {
         if (state.appliesFromLog())
             return "this node's data is being brought up to date from its log";
         if (difference != null) return difference;
-        return damage == null
+        return corruption == null
                 ? "this node has deleted its outdated data for lack of space, and waits for a copy"
                 : "this node's data is corrupt, and it waits for a copy from a healthy node";
     }
 
-    /// Returns the damage until its repair is complete, or null.
-    public @Nullable TableDamage damage() {
-        return damage;
+    /// Returns the corruption until its repair is complete, or null.
+    public @Nullable TableCorruption corruption() {
+        return corruption;
     }
 
     /// Returns what other nodes should know.
     public TableState tables() {
         if (state == SOUND) return TableState.INTACT;
-        if (wasDropped && damage == null && difference == null) return TableState.DROPPED;
+        if (wasDropped && corruption == null && difference == null) return TableState.DROPPED;
         return state.isReplaced() || fetch.isReceiving()
                 ? TableState.REPAIRING
                 : TableState.CORRUPT;
@@ -200,17 +201,17 @@ public final class TableRepair {
         owner.tablesSuspected();
     }
 
-    /// Begins the repair of damage, unless one is under way.
-    public void damaged(TableDamage found) {
+    /// Begins the repair of corruption, unless one is under way.
+    public void onCorruption(TableCorruption found) {
         // A read of the replaced tables may fail only now.
-        if (state == MISSING || state.isReplaced() || !found.isWorseThan(damage)) return;
+        if (state == MISSING || state.isReplaced() || !found.isWorseThan(corruption)) return;
         boolean wasTrusted = state.serves();
-        damage = found;
+        corruption = found;
         moveTo(stateOfFaults());
         addEvent(found);
         storage.avoidBadBlocks();
         background.run(() -> {
-            storage.noteDamage(found);
+            storage.noteCorruption(found);
             return found;
         }, _ -> {}, TableRepair::warnAboutNote);
         if (!found.allowsServing() && wasTrusted) suspect();
@@ -218,16 +219,16 @@ public final class TableRepair {
 
     private RepairState stateOfFaults() {
         if (difference != null) return WRONG;
-        if (damage == null) return SOUND;
-        return damage.allowsServing() ? BAD_BLOCK : WRONG;
+        if (corruption == null) return SOUND;
+        return corruption.allowsServing() ? BAD_BLOCK : WRONG;
     }
 
-    /// The node halts. If damage is the cause, its next start must not run into it again.
+    /// The node halts. If corruption is the cause, its next start must not run into it again.
     public void halting(Throwable why) {
         for (var cause = why; cause != null; cause = cause.getCause()) {
-            if (!(cause instanceof StorageDamagedException failure)) continue;
+            if (!(cause instanceof CorruptStorageException failure)) continue;
             try {
-                storage.noteDamage(failure.afterRestart());
+                storage.noteCorruption(failure.afterRestart());
             } catch (StorageException failed) {
                 warnAboutNote(failed);
             }
@@ -240,7 +241,7 @@ public final class TableRepair {
     }
 
     /// All users may read events, so only the log names the file.
-    private void addEvent(TableDamage found) {
+    private void addEvent(TableCorruption found) {
         log.warn("the stored data is corrupt: {}", found.reason());
         events.add(Kind.STATE_DIVERGED, self, Position.NONE, true, "this node's stored data is"
                 + " corrupt, and will be replaced if another node has a healthy copy. Check its"
@@ -265,7 +266,7 @@ public final class TableRepair {
         if (state != WRONG || difference == null || fetch.isUnderWay()) return;
         difference = null;
         moveTo(stateOfFaults());
-        if (damage == null)
+        if (corruption == null)
             repaired("as of entry " + at.index() + " the data matches the majority's");
     }
 
@@ -298,11 +299,11 @@ public final class TableRepair {
     public void onHeartbeat(Raft raft, long nowNanos) {
         tolerateIfAlone(raft);
         if (state == MISSING) checkWhetherPassed();
-        heartbeatsAsLeader = damage != null && raft.leads() ? heartbeatsAsLeader + 1 : 0;
+        heartbeatsAsLeader = corruption != null && raft.leads() ? heartbeatsAsLeader + 1 : 0;
         if (fetch.isUnderWay() || state.appliesFromLog() || isArchiving) return;
         if (state == SAVING) {
             finish(nowNanos);
-        } else if ((damage != null || state == MISSING) && --heartbeatsUntilFetch <= 0
+        } else if ((corruption != null || state == MISSING) && --heartbeatsUntilFetch <= 0
                 && !isPausing(nowNanos) && !awaitsHandover(raft)) {
             heartbeatsUntilFetch = RETRY_HEARTBEATS;
             fetch.repairFromAny();
@@ -313,7 +314,7 @@ public final class TableRepair {
     private void checkWhetherPassed() {
         if (--heartbeatsUntilCheck > 0 || fetch.isReceiving()) return;
         heartbeatsUntilCheck = Integer.MAX_VALUE;
-        background.build(storage::hasDamagePassed, hasPassed -> {
+        background.build(storage::hasCorruptionPassed, hasPassed -> {
             heartbeatsUntilCheck = CHECK_HEARTBEATS;
             if (hasPassed && state == MISSING && !fetch.isReceiving())
                 context.fail(new StorageException("its disk had failed, and works again"));
@@ -327,19 +328,19 @@ public final class TableRepair {
 
     private boolean isPausing(long nowNanos) {
         int doublings = Math.min(recentRepairs - REPAIRS_WITHOUT_PAUSE, PAUSE_DOUBLINGS_MAX);
-        return damage != null && doublings >= 0
+        return corruption != null && doublings >= 0
                 && nowNanos - repairedNanos < PAUSE_MIN.toNanos() << doublings;
     }
 
     private void finish(long nowNanos) {
-        if (damage != null) {
+        if (corruption != null) {
             recentRepairs = nowNanos - repairedNanos < FORGET_AFTER.toNanos()
                     ? recentRepairs + 1
                     : 1;
             repairedNanos = nowNanos;
         }
         // A drop is no sign of a faulty disk.
-        boolean wasFaulty = damage != null || difference != null;
+        boolean wasFaulty = corruption != null || difference != null;
         forgetFaults();
         moveTo(SOUND);
         if (!wasFaulty) return;
@@ -348,7 +349,7 @@ public final class TableRepair {
     }
 
     private void forgetFaults() {
-        damage = null;
+        corruption = null;
         difference = null;
         wasDropped = false;
     }

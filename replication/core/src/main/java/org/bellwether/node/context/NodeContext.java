@@ -13,7 +13,7 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Stamp;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -62,8 +62,8 @@ public interface NodeContext {
     /// neither the cluster's version nor its settings then.
     boolean lacksTables();
 
-    /// Reports damage that has left no work half done, and so does not stop the node.
-    void tablesDamaged(TableDamage damage);
+    /// Reports corruption that has left no work half done, and so does not stop the node.
+    void tablesCorrupted(TableCorruption corruption);
 
     /// See [org.bellwether.store.KeyValueStore#writeLimits].
     Limits writeLimits();

@@ -21,7 +21,7 @@ import org.bellwether.machine.views.KeyWalk;
 import org.bellwether.machine.views.StoredKey;
 import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the keys that a leader evicts next (ADR 23).
@@ -118,7 +118,7 @@ final class VictimSearch {
             if (!known.covers(rowKey)) continue;
             try {
                 known.set(rowKey, allowed(StoredKey.ofRow(catalog, layers, rowKey)));
-            } catch (StorageDamagedException damaged) {
+            } catch (CorruptStorageException corrupt) {
                 // The eviction has met it first, and was allowed to go on.
                 known.set(rowKey, null);
             }

@@ -54,9 +54,9 @@ public final class PeerIntegrity {
     }
 
     /// Whether the tables of a node, which may be this one, are known to be corrupt or in repair.
-    public boolean hasDamagedTables(NodeId node) {
+    public boolean hasCorruptTables(NodeId node) {
         var known = of(node);
-        return known != null && known.hasDamagedTables();
+        return known != null && known.hasCorruptTables();
     }
 
     public void received(NodeId from, PeerMessage.Integrity message) {

@@ -10,7 +10,7 @@ import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.snapshots.Checkpointer;
 import org.bellwether.raft.Position;
 import org.bellwether.storage.Storage;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +51,8 @@ public final class ScrubTarget implements TableReader {
         return context.raft() != null && repair.whyUntrusted() == null;
     }
 
-    public boolean hasDamagedTables() {
-        return repair.damage() != null;
+    public boolean hasCorruptTables() {
+        return repair.corruption() != null;
     }
 
     public View view() {
@@ -66,8 +66,8 @@ public final class ScrubTarget implements TableReader {
         return storage.needsDiskSpace() || logWriter.isNearlyFull() ? "disk space" : null;
     }
 
-    public void tablesDamaged(TableDamage damage) {
-        context.tablesDamaged(damage);
+    public void tablesCorrupted(TableCorruption corruption) {
+        context.tablesCorrupted(corruption);
     }
 
     /// See [Checkpointer#rewriteTables].

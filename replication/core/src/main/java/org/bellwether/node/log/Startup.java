@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Log and tables are separate, and a crash may leave either of them ahead. If the tables are behind, the
 /// missing entries are applied. If they are ahead, because a snapshot was just installed, the log restarts
-/// at the position of the snapshot. A [placeholder][Storage#damageAtStart] gets no entries.
+/// at the position of the snapshot. A [placeholder][Storage#corruptionAtStart] gets no entries.
 public final class Startup {
     private static final Logger logger = LoggerFactory.getLogger(Startup.class);
     private static final long WARNING_NANOS = Duration.ofSeconds(10).toNanos();
@@ -74,8 +74,8 @@ public final class Startup {
     }
 
     private void replay(Recovered recovered) {
-        var damage = storage.damageAtStart();
-        if (damage != null && !damage.allowsServing()) {
+        var corruption = storage.corruptionAtStart();
+        if (corruption != null && !corruption.allowsServing()) {
             logWriter.run(log::prepare, space -> started.accept(recovered, space));
             return;
         }

@@ -15,7 +15,7 @@ import org.bellwether.raft.Raft;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hands leadership over if this leader's tables are damaged, if it is sick by the [Diagnosis], or
+/// Hands leadership over if this leader's tables are corrupt, if it is sick by the [Diagnosis], or
 /// if it gets too little CPU time.
 final class LeaderRelief {
     private static final Logger log = LoggerFactory.getLogger(LeaderRelief.class);
@@ -50,7 +50,7 @@ final class LeaderRelief {
 
     /// Called by a leader.
     void onHeartbeat(Raft raft, long nowNanos) {
-        if (repair.needsSuccessor()) relieveOfDamage(raft);
+        if (repair.needsSuccessor()) relieveOfCorruption(raft);
         electionNanos.removeIf(nanos -> nowNanos - nanos >= PERIOD_NANOS);
         boolean isStarved = health.isStarvedForLong() && !isMajorityThrottled(raft)
                 && electionNanos.size() <= ELECTIONS_MAX;
@@ -63,7 +63,7 @@ final class LeaderRelief {
                                 + ", because " + reason));
     }
 
-    private void relieveOfDamage(Raft raft) {
+    private void relieveOfCorruption(Raft raft) {
         Consumer<String> starting = next -> log.info(
                 "transferring leadership to {}, because this node's data must be repaired", next);
         if (repair.whyUntrusted() == null) {

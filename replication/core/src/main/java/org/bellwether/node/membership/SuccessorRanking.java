@@ -56,7 +56,7 @@ final class SuccessorRanking {
         /// leader.
         DOUBTFUL,
         /// They are missing, corrupt and behind, or differ from the majority's.
-        DAMAGED
+        CORRUPT
     }
 
     enum Fitness {

@@ -75,8 +75,8 @@ final class SuccessorSurvey {
     }
 
     /// Whether this node knows that the tables of a node, which may be itself, need a repair.
-    private boolean hasDamagedTables(NodeId node) {
-        return maintenance.integrity().hasDamagedTables(node);
+    private boolean hasCorruptTables(NodeId node) {
+        return maintenance.integrity().hasCorruptTables(node);
     }
 
     /// Returns the other voters as their leader sees them; none if this node does not lead.
@@ -102,8 +102,8 @@ final class SuccessorSurvey {
         boolean isTroubled = !peer.troubles().isEmpty() || peer.linkTroubles().stream()
                 .anyMatch(trouble -> trouble != LinkTrouble.SLOW_LINK || !mayBeDistant(member));
         return new Prospect(member.id(), peer.isUp() ? Contact.RECENT : Contact.OVERDUE,
-                hasDamagedTables(member.id()) || peer.appliedIndex() == 0
-                        ? Soundness.DAMAGED
+                hasCorruptTables(member.id()) || peer.appliedIndex() == 0
+                        ? Soundness.CORRUPT
                         : Soundness.SOUND,
                 false, isTroubled ? Fitness.TROUBLED : Fitness.UNPROVEN, false, true, false,
                 member.placement().duty(), 0);
@@ -123,19 +123,19 @@ final class SuccessorSurvey {
     private Soundness tablesOf(NodeId voter, PeerReport report) {
         var divergence = maintenance.divergence();
         boolean hasPlaceholder = report.echoedRound() > 0 && report.appliedIndex() == 0;
-        if (hasPlaceholder || divergence.differs(voter)) return Soundness.DAMAGED;
+        if (hasPlaceholder || divergence.differs(voter)) return Soundness.CORRUPT;
         // Over this leader's slow links, every voter seems to lag.
         boolean lags = report.appliedIndex() < commitIndexes.getFirst()
                 && !diagnosis.has(self, Symptom.SLOW_LINK);
         boolean isUpToDate = !lags && report.echoedRound() > 0;
-        if (hasDamagedTables(voter)) return isUpToDate ? Soundness.DOUBTFUL : Soundness.DAMAGED;
+        if (hasCorruptTables(voter)) return isUpToDate ? Soundness.DOUBTFUL : Soundness.CORRUPT;
         if (!isUpToDate) return Soundness.LAGGING;
-        // Two damaged nodes must not pass leadership back and forth, even if their cluster version
-        // has no message that tells of damage.
+        // Two corrupt nodes must not pass leadership back and forth, even if their cluster version
+        // has no message that tells of corruption.
         boolean isDoubtful = resigned.containsKey(voter)
                 && maintenance.integrity().of(voter) == null
                 || divergence.awaitsChecksumOf(voter);
-        return isDoubtful && hasDamagedTables(self) ? Soundness.DOUBTFUL : Soundness.SOUND;
+        return isDoubtful && hasCorruptTables(self) ? Soundness.DOUBTFUL : Soundness.SOUND;
     }
 
     private Fitness fitnessOf(Member voter) {

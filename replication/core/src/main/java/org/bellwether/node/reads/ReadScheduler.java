@@ -29,9 +29,9 @@ import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.storage.RowStorage;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.jspecify.annotations.Nullable;
 
 /// Answers reads that need no more confirmation, but only a limited amount in one turn of the loop, so that
@@ -277,8 +277,8 @@ final class ReadScheduler {
         Outcome page;
         try {
             page = storage.isSlow() ? null : machine.readRange(range, budget);
-        } catch (StorageDamagedException damaged) {
-            page = unreadable(damaged);
+        } catch (CorruptStorageException corrupt) {
+            page = unreadable(corrupt);
         } catch (StorageException broken) {
             read.answer(context.notReady());
             throw broken;
@@ -305,8 +305,8 @@ final class ReadScheduler {
             long beganNanos = loop.nanoTime();
             run = machine.dryRun().run(context.scriptRunner(), code);
             read.onExecuted(0, loop.nanoTime() - beganNanos);
-        } catch (StorageDamagedException damaged) {
-            read.answer(unreadable(damaged));
+        } catch (CorruptStorageException corrupt) {
+            read.answer(unreadable(corrupt));
             return;
         } catch (StorageException broken) {
             read.answer(context.notReady());
@@ -369,14 +369,14 @@ final class ReadScheduler {
             boolean rowsLoaded) {
         try {
             return lookUpRows(read, caller, rowsLoaded);
-        } catch (StorageDamagedException damaged) {
-            return unreadable(damaged);
+        } catch (CorruptStorageException corrupt) {
+            return unreadable(corrupt);
         }
     }
 
     /// A read changes nothing, so the node can go on while its tables are replaced.
-    private Outcome unreadable(StorageDamagedException damaged) {
-        context.tablesDamaged(TableDamage.badBlock(damaged));
+    private Outcome unreadable(CorruptStorageException corrupt) {
+        context.tablesCorrupted(TableCorruption.badBlock(corrupt));
         return new Outcome.Overloaded(Outcome.Busy.NOT_READY,
                 "this node's copy of the key is corrupt");
     }

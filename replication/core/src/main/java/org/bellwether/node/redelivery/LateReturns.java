@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,7 @@ public final class LateReturns {
             return parts.context().tablesAreTrusted()
                     ? parts.machine().keptHashes(pop.id, POP_JOBS_MAX)
                     : List.of();
-        } catch (StorageDamagedException _) {
+        } catch (CorruptStorageException _) {
             // The write that ends the pop meets the same block, and starts the repair.
             return List.of();
         }

@@ -114,7 +114,7 @@ public final class DiskRoom implements TableReader {
 
     /// Whether this node stores no entries, because the snapshot before them does not fit.
     public boolean blocksLog() {
-        return isShort() && parts.repair().damage() == null;
+        return isShort() && parts.repair().corruption() == null;
     }
 
     public boolean isDropping() {

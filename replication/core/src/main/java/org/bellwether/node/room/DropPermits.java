@@ -61,7 +61,7 @@ final class DropPermits {
         laterCommit = isCurrent ? raft.commitIndex() : 0;
         term = raft.term();
         if (holder == null || ++turnHeartbeats < TURN_HEARTBEATS_MIN) return;
-        if (turnHeartbeats >= TURN_HEARTBEATS_MAX || !integrity.hasDamagedTables(holder))
+        if (turnHeartbeats >= TURN_HEARTBEATS_MAX || !integrity.hasCorruptTables(holder))
             holder = null;
     }
 

@@ -63,7 +63,7 @@ public final class RowCensus {
                 close();
             }
         }, _ -> {
-            // Damage shows when a client or a comparison of the tables reads that row.
+            // Corruption shows when a client or a comparison of the tables reads that row.
             if (running.equals(count)) close();
             retryNanos = loop.nanoTime() + RETRY.toNanos();
         });

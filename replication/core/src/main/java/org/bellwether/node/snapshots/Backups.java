@@ -12,7 +12,7 @@ import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.storage.TableChecksum;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.bellwether.storage.TableFormat;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
@@ -87,8 +87,9 @@ public final class Backups implements TableReader {
                     bytes.accept(null);
                 } else {
                     if (replacements == replacementsAtBegin) {
-                        context.tablesDamaged(
-                                TableDamage.wrongRows(sum.checksum(), head.metadata().checksum()));
+                        context.tablesCorrupted(
+                                TableCorruption.wrongRows(sum.checksum(),
+                                        head.metadata().checksum()));
                     }
                     failed.accept("the backup is invalid, because this node's data is corrupt");
                 }

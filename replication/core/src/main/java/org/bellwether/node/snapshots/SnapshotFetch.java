@@ -17,7 +17,7 @@ import org.bellwether.storage.Restore;
 import org.bellwether.storage.SliceDecoder;
 import org.bellwether.storage.SnapshotStorage;
 import org.bellwether.storage.StorageCongestedException;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageFullException;
 import org.bellwether.storage.TableChecksum;
 import org.bellwether.transport.PeerMessage;
@@ -169,7 +169,7 @@ public final class SnapshotFetch implements TableReader {
         begin(from, true);
     }
 
-    /// Begins to replace damaged tables from any other node, if one is linked.
+    /// Begins to replace corrupt tables from any other node, if one is linked.
     public void repairFromAny() {
         var senders = owner.otherSenders();
         if (!senders.isEmpty()) repair(senders.getFirst());
@@ -369,8 +369,8 @@ public final class SnapshotFetch implements TableReader {
                 giveUp(now, "this node has no space for it");
                 if (now.hasSize && failures > 1) owner.ranOutOfSpace();
             }
-            case StorageDamagedException ours -> {
-                // The sender is not at fault: the data was damaged on this node.
+            case CorruptStorageException ours -> {
+                // The sender is not at fault: the data was corrupted on this node.
                 log.warn("a received snapshot could not be installed and will be fetched again: {}",
                         ours.getMessage());
                 backOff();

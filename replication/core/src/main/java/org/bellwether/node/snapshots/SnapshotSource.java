@@ -22,9 +22,9 @@ import org.bellwether.node.snapshots.CatchUpHold.LogMark;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.SliceEncoder;
 import org.bellwether.storage.SnapshotStorage;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.TableChecksum;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.bellwether.storage.View;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.SnapshotHead;
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /// The view is kept for as long as the peer continues to request slices. After a lost link it
 /// requests the missing slices again, so the last ones are kept.
 ///
-/// Each row is read once, in order. So this node notices if its own tables are damaged, and says so
+/// Each row is read once, in order. So this node notices if its own tables are corrupt, and says so
 /// instead of sending the last slice.
 public final class SnapshotSource implements TableReader {
     private static final Logger log = LoggerFactory.getLogger(SnapshotSource.class);
@@ -61,10 +61,10 @@ public final class SnapshotSource implements TableReader {
     private final Map<NodeId, CatchUpHold> holds = new TreeMap<>();
     /// The earliest time for the next slice of any transfer.
     private long nextSliceNanos;
-    /// Transfers in a row that have met damage, as the next one probably would. Damage that other
+    /// Transfers in a row that have met corruption, as the next one probably would. Corruption that other
     /// readers have met may be in a part of the files that a snapshot does not need.
-    private int damagedTransfers;
-    private long damagedNanos;
+    private int corruptTransfers;
+    private long corruptNanos;
     private boolean wasDeclined;
 
     /// The transfer to one peer.
@@ -155,7 +155,7 @@ public final class SnapshotSource implements TableReader {
         if (before != null) close(before);
         var raft = context.raft();
         if (raft == null) return;
-        if (restsAfterDamage() || !context.tablesAreTrusted()) {
+        if (restsAfterCorruption() || !context.tablesAreTrusted()) {
             // The receiver then asks another node at once.
             context.send(from, new PeerMessage.SnapshotGone(transfer));
             return;
@@ -197,9 +197,9 @@ public final class SnapshotSource implements TableReader {
     }
 
     /// The failure may have been a passing one of the disk, so the rest ends.
-    private boolean restsAfterDamage() {
-        return damagedTransfers > 0 && loop.nanoTime() - damagedNanos < REST_MIN
-                .toNanos() << Math.min(damagedTransfers - 1, REST_DOUBLINGS_MAX);
+    private boolean restsAfterCorruption() {
+        return corruptTransfers > 0 && loop.nanoTime() - corruptNanos < REST_MIN
+                .toNanos() << Math.min(corruptTransfers - 1, REST_DOUBLINGS_MAX);
     }
 
     private @Nullable String whyUnable(Raft raft) {
@@ -223,12 +223,12 @@ public final class SnapshotSource implements TableReader {
             }
         }, failed -> {
             if (sending.closed) return;
-            if (!(failed instanceof StorageDamagedException)) {
+            if (!(failed instanceof CorruptStorageException)) {
                 context.fail(failed);
                 return;
             }
-            damagedTransfers++;
-            damagedNanos = loop.nanoTime();
+            corruptTransfers++;
+            corruptNanos = loop.nanoTime();
             cancel(sending);
         });
     }
@@ -248,7 +248,7 @@ public final class SnapshotSource implements TableReader {
         sending.reading = false;
         if (slice.isLast() && !isIntact(sending)) {
             cancel(sending);
-            context.tablesDamaged(TableDamage.wrongRows(sending.sum.checksum(),
+            context.tablesCorrupted(TableCorruption.wrongRows(sending.sum.checksum(),
                     sending.head.metadata().checksum()));
             return;
         }
@@ -258,7 +258,7 @@ public final class SnapshotSource implements TableReader {
         sending.bytes += slice.bytes().length;
         sending.hold.sent(slice.bytes().length);
         if (slice.isLast()) {
-            damagedTransfers = 0;
+            corruptTransfers = 0;
             log.debug("sent a snapshot of {} bytes to {} in {} ms", sending.bytes,
                     context.nameOf(sending.to),
                     (loop.nanoTime() - sending.startedNanos) / 1_000_000);
@@ -277,10 +277,10 @@ public final class SnapshotSource implements TableReader {
         transfers.remove(sending.to, sending);
     }
 
-    /// Cancels all transfers, because their views may show damage that is repaired by now.
+    /// Cancels all transfers, because their views may show corruption that is repaired by now.
     @Override
     public void tablesReplaced() {
-        damagedTransfers = 0;
+        corruptTransfers = 0;
         List.copyOf(transfers.values()).forEach(this::cancel);
     }
 

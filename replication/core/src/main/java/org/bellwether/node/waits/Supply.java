@@ -3,7 +3,7 @@ package org.bellwether.node.waits;
 import org.bellwether.store.WaitingCall;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.scope.CommandScope;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 
 /// Counts the elements that waiting calls could take from this node's tables.
 record Supply(Machine machine) {
@@ -19,8 +19,8 @@ record Supply(Machine machine) {
     long count(Source source, CommandScope scope) {
         try {
             return countIn(scope, source);
-        } catch (StorageDamagedException damaged) {
-            machine.unreadable().tolerate(damaged);
+        } catch (CorruptStorageException corrupt) {
+            machine.unreadable().tolerate(corrupt);
             return ALL_CALLS_FAIL;
         }
     }
@@ -46,8 +46,8 @@ record Supply(Machine machine) {
     boolean hasType(Source source) {
         try {
             return machine.inspect(source.database()).keys().type(source.key()) == source.type();
-        } catch (StorageDamagedException damaged) {
-            machine.unreadable().tolerate(damaged);
+        } catch (CorruptStorageException corrupt) {
+            machine.unreadable().tolerate(corrupt);
             return true;
         }
     }

@@ -12,7 +12,7 @@ import org.bellwether.store.WaitingCall;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.writes.SpaceCheck;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitReply;
@@ -60,7 +60,7 @@ final class WaitingPops {
     private boolean seesSupply(WaitingCall call) {
         try {
             return hasSupply(call);
-        } catch (StorageDamagedException _) {
+        } catch (CorruptStorageException _) {
             return false;
         }
     }

@@ -31,8 +31,8 @@ import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingRead;
-import org.bellwether.storage.StorageDamagedException;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.TableCorruption;
 import org.jspecify.annotations.Nullable;
 
 /// Answers each [ChangesRead] from the history in this node's tables (ADR 27).
@@ -173,8 +173,8 @@ public final class Watches {
             try {
                 for (var event : history.eventsOf(id, page))
                     waiting.takeFor(event.key(), this::wake);
-            } catch (StorageDamagedException damaged) {
-                // The watches that need this page meet the damage themselves.
+            } catch (CorruptStorageException corrupt) {
+                // The watches that need this page meet the corruption themselves.
                 return false;
             }
         }
@@ -208,8 +208,8 @@ public final class Watches {
     private void readOrFail(Watcher watcher) {
         try {
             read(watcher);
-        } catch (StorageDamagedException damaged) {
-            context.tablesDamaged(TableDamage.badBlock(damaged));
+        } catch (CorruptStorageException corrupt) {
+            context.tablesCorrupted(TableCorruption.badBlock(corrupt));
             answer(watcher, new Outcome.Overloaded(Outcome.Busy.NOT_READY,
                     "this node's copy of the history is corrupt"));
         }

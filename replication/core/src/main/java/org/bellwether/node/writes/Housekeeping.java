@@ -13,7 +13,7 @@ import org.bellwether.node.eviction.Eviction;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Stamp;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the entries that an executing leader needs for itself: markers, removals of expired keys,
@@ -77,9 +77,9 @@ final class Housekeeping implements Eviction.LogEnd {
         var entry = executor.openOnLoop(stamp, TurnBudget.unlimited());
         try {
             entry.removeDue(rowKeys);
-        } catch (StorageDamagedException damaged) {
-            parts.machine().unreadable().tolerate(damaged);
-            return removeAround(stamp, rowKeys, damaged);
+        } catch (CorruptStorageException corrupt) {
+            parts.machine().unreadable().tolerate(corrupt);
+            return removeAround(stamp, rowKeys, corrupt);
         }
         // Full storage may have no space for pieces.
         if (entry.needsPieces() && rowKeys.size() > 1)
@@ -92,10 +92,10 @@ final class Housekeeping implements Eviction.LogEnd {
 
     /// Removes the rows before the first unreadable one, or else leaves that one out from now on.
     private boolean removeAround(Stamp stamp, List<Bytes> rowKeys,
-            StorageDamagedException damaged) {
+            CorruptStorageException corrupt) {
         if (rowKeys.isEmpty() || !appendRemoval(stamp, rowKeys.subList(0, rowKeys.size() / 2)))
             return false;
-        if (rowKeys.size() == 1) parts.machine().unreadable().skip(rowKeys.getFirst(), damaged);
+        if (rowKeys.size() == 1) parts.machine().unreadable().skip(rowKeys.getFirst(), corrupt);
         return true;
     }
 
@@ -183,8 +183,8 @@ final class Housekeeping implements Eviction.LogEnd {
         var entry = executor.openOnLoop(stamp(), TurnBudget.unlimited());
         try {
             entry.evict(chosen, layers().catalog().settings(), bytes);
-        } catch (StorageDamagedException damaged) {
-            parts.machine().unreadable().tolerate(damaged);
+        } catch (CorruptStorageException corrupt) {
+            parts.machine().unreadable().tolerate(corrupt);
             return;
         }
         if (entry.hasChanged() && space.fitsIntoLog(entry.bytes()))

@@ -45,10 +45,10 @@ class DivergenceTest {
             .withMarkerEvery(Duration.ofMillis(100));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private LocalCluster cluster(int nodes) throws Exception {
-        return new LocalCluster(folder, nodes, ClusterConfig.DEFAULT, OFTEN);
+        return new LocalCluster(directory, nodes, ClusterConfig.DEFAULT, OFTEN);
     }
 
     private static Outcome put(RunningNode at, int number) {
@@ -125,7 +125,7 @@ class DivergenceTest {
         // The leader forgets the reports after eight markers, and then transfers to any node. So
         // markers must be rare here.
         var rarely = OFTEN.withMarkerEvery(TIMEOUT.dividedBy(7));
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT, rarely)) {
+        try (var cluster = new LocalCluster(directory, 3, ClusterConfig.DEFAULT, rarely)) {
             var wrong = cluster.leader();
             write(wrong, 0, 50);
             awaitEqualTables(cluster);

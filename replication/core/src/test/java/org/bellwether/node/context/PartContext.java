@@ -18,7 +18,7 @@ import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.raft.RaftConfig;
 import org.bellwether.storage.Stamp;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.bellwether.transport.PeerMessage;
 
 /// For tests of one part of a node: the node around it has a [Raft], and does nothing else.
@@ -157,7 +157,7 @@ public class PartContext implements NodeContext {
     }
 
     @Override
-    public void tablesDamaged(TableDamage damage) {
-        throw new AssertionError(damage);
+    public void tablesCorrupted(TableCorruption corruption) {
+        throw new AssertionError(corruption);
     }
 }

@@ -46,8 +46,8 @@ class EvictionTest {
     private LocalCluster cluster;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, 3);
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new LocalCluster(directory, 3);
         cluster.awaitReady();
     }
 

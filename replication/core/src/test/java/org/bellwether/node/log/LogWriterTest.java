@@ -19,7 +19,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -53,8 +53,8 @@ class LogWriterTest implements LogWriter.Owner {
     private static final long SECOND = 1_000_000_000L;
 
     @TempDir
-    Path folder;
-    private FolderDisk files;
+    Path directory;
+    private DirectoryDisk files;
     private FaultyDisk disk;
     private SegmentedLog log;
     private LogWriter writer;
@@ -67,7 +67,7 @@ class LogWriterTest implements LogWriter.Owner {
 
     @BeforeEach
     void open() throws IOException {
-        files = new FolderDisk(folder);
+        files = new DirectoryDisk(directory);
         SegmentedLog.create(files, CONFIG, IDENTITY, BOOTSTRAP);
         disk = new FaultyDisk(files);
         log = new SegmentedLog(disk, CONFIG, IDENTITY);
@@ -145,7 +145,7 @@ class LogWriterTest implements LogWriter.Owner {
     }
 
     private long preparedSlices() throws IOException {
-        return Files.size(folder.resolve("spare")) / MIB;
+        return Files.size(directory.resolve("spare")) / MIB;
     }
 
     @Test
@@ -197,7 +197,7 @@ class LogWriterTest implements LogWriter.Owner {
         tick();
         assertEquals(2, diskTasks.size(), "the batch is being written");
         runDiskTasks();
-        var ballot = folder.resolve("ballot");
+        var ballot = directory.resolve("ballot");
         byte[] before = Files.readAllBytes(ballot);
         tick();
         runDiskTasks();

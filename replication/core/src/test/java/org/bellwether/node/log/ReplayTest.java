@@ -18,7 +18,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.Recovered;
@@ -51,9 +51,9 @@ class ReplayTest {
     private static final int LAST = 100;
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private FolderDisk disk;
+    private DirectoryDisk disk;
     private SegmentedLog log;
     private Recovered recovered;
 
@@ -64,7 +64,7 @@ class ReplayTest {
                 true, new Address("memory", 1), new Address("memory", 2))));
         var identity = new Identity(node, founding.cluster());
         var config = new LogConfig(1 << 20, 0, 4096);
-        disk = new FolderDisk(folder);
+        disk = new DirectoryDisk(directory);
         SegmentedLog.create(disk, config, identity, founding.bootstrapEntry());
         log = new SegmentedLog(disk, config, identity);
         log.open();

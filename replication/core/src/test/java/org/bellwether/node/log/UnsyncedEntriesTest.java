@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.MemoryStorage;
 import org.junit.jupiter.api.Test;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class UnsyncedEntriesTest {
     /// A new leader replaces entries 2 to 5, which the stalled disk still has.
     @Test
-    void entryThatReplacesASyncedOneWaitsForItsOwnSync(@TempDir Path folder) throws IOException {
-        try (var disk = new FolderDisk(folder); var tables = new MemoryStorage(disk)) {
+    void entryThatReplacesASyncedOneWaitsForItsOwnSync(@TempDir Path directory) throws IOException {
+        try (var disk = new DirectoryDisk(directory); var tables = new MemoryStorage(disk)) {
             var unsynced = new UnsyncedEntries(tables);
             unsynced.logSynced(5);
             unsynced.logSynced(1);

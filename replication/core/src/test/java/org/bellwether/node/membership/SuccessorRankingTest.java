@@ -29,7 +29,7 @@ class SuccessorRankingTest {
 
     /// The gravest comes first.
     private enum Flaw {
-        CLOSED, OVERDUE, DAMAGED, DOUBTFUL, LAGGING, BEHIND, TROUBLED, THROTTLED, STANDBY, UNPROVEN, NOT_PREFERRED, SHORTER_LOG
+        CLOSED, OVERDUE, CORRUPT, DOUBTFUL, LAGGING, BEHIND, TROUBLED, THROTTLED, STANDBY, UNPROVEN, NOT_PREFERRED, SHORTER_LOG
     }
 
     private static Prospect voter(int number, Set<Flaw> flaws, boolean hasReported) {
@@ -39,7 +39,7 @@ class SuccessorRankingTest {
         var tables = Soundness.SOUND;
         if (flaws.contains(Flaw.LAGGING)) tables = Soundness.LAGGING;
         if (flaws.contains(Flaw.DOUBTFUL)) tables = Soundness.DOUBTFUL;
-        if (flaws.contains(Flaw.DAMAGED)) tables = Soundness.DAMAGED;
+        if (flaws.contains(Flaw.CORRUPT)) tables = Soundness.CORRUPT;
         var fitness = flaws.contains(Flaw.UNPROVEN) ? Fitness.UNPROVEN : Fitness.WELL;
         if (flaws.contains(Flaw.TROUBLED)) fitness = Fitness.TROUBLED;
         var duty = flaws.contains(Flaw.NOT_PREFERRED) ? Duty.REGULAR : Duty.PREFERRED_LEADER;
@@ -109,10 +109,10 @@ class SuccessorRankingTest {
     }
 
     @Test
-    void noDemandIsMetByASilentOrDamagedVoter() {
+    void noDemandIsMetByASilentOrCorruptVoter() {
         forRandomVoters(voters -> {
             for (var voter : voters) {
-                if (voter.contact() == Contact.RECENT && voter.tables() != Soundness.DAMAGED)
+                if (voter.contact() == Contact.RECENT && voter.tables() != Soundness.CORRUPT)
                     continue;
                 for (var demand : Demand.values())
                     assertNotEquals(voter.id(), SuccessorRanking.best(voters, demand));

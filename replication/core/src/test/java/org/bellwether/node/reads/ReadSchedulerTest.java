@@ -45,13 +45,13 @@ class ReadSchedulerTest {
     private static final Duration HEARTBEAT = Duration.ofMillis(1);
 
     @TempDir
-    Path folder;
+    Path directory;
     private LocalCluster cluster;
     private RunningNode node;
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new LocalCluster(folder, 1, new ClusterConfig(HEARTBEAT, HEARTBEAT,
+        cluster = new LocalCluster(directory, 1, new ClusterConfig(HEARTBEAT, HEARTBEAT,
                 Duration.ofSeconds(1), Duration.ofMillis(50), Duration.ofSeconds(20),
                 Duration.ZERO));
         cluster.awaitReady();
@@ -224,7 +224,7 @@ class ReadSchedulerTest {
     }
 
     @Test
-    void waitingReadsAreAnsweredWhenTheTablesAreDamaged() throws Exception {
+    void waitingReadsAreAnsweredWhenTheTablesAreCorrupt() throws Exception {
         var burst = new ReadBurst(READS);
         node.loop.execute(() -> {
             burst.send(new Read.Get(KEY), Consistency.LOCAL, TIMEOUT);

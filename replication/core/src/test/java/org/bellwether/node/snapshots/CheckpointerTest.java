@@ -18,7 +18,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -59,8 +59,8 @@ final class CheckpointerTest extends PartContext {
 
     /// The tables of a follower are durable beyond its synced log, as they can be after a snapshot.
     @Test
-    void logIsCompactedOnlyAsFarAsItIsSynced(@TempDir Path folder) throws IOException {
-        withCheckpointer(folder, (checkpointer, tables) -> {
+    void logIsCompactedOnlyAsFarAsItIsSynced(@TempDir Path directory) throws IOException {
+        withCheckpointer(directory, (checkpointer, tables) -> {
             checkpoint(checkpointer, tables, 1);
             assertTrue(checkpointer.isCompactingLog());
             diskTasks.remove().run();
@@ -75,16 +75,17 @@ final class CheckpointerTest extends PartContext {
     }
 
     @Test
-    void nodesFlushEquallyOftenButAtDifferentTimes_alsoAfterAPause(@TempDir Path folder)
+    void nodesFlushEquallyOftenButAtDifferentTimes_alsoAfterAPause(@TempDir Path directory)
             throws IOException {
-        assertEquals(List.of(64, 128, 130, 194), mebibytesAtFlushes(folder.resolve("a"), 0));
-        assertEquals(List.of(44, 108, 130, 174), mebibytesAtFlushes(folder.resolve("b"), 20 << 20));
-        assertEquals(List.of(17, 81, 130, 147), mebibytesAtFlushes(folder.resolve("c"), -1));
+        assertEquals(List.of(64, 128, 130, 194), mebibytesAtFlushes(directory.resolve("a"), 0));
+        assertEquals(List.of(44, 108, 130, 174),
+                mebibytesAtFlushes(directory.resolve("b"), 20 << 20));
+        assertEquals(List.of(17, 81, 130, 147), mebibytesAtFlushes(directory.resolve("c"), -1));
     }
 
-    private List<Integer> mebibytesAtFlushes(Path folder, long idBits) throws IOException {
+    private List<Integer> mebibytesAtFlushes(Path directory, long idBits) throws IOException {
         var flushes = new ArrayList<Integer>();
-        withCheckpointer(Files.createDirectory(folder), (checkpointer, tables) -> {
+        withCheckpointer(Files.createDirectory(directory), (checkpointer, tables) -> {
             checkpointer.staggerBy(new NodeId(new UUID(7, idBits)));
             for (int index = 1; index <= 200; index++) {
                 if (index == 130) loop.nanos += MaintenanceConfig.DEFAULT.flushAfter().toNanos();
@@ -97,11 +98,11 @@ final class CheckpointerTest extends PartContext {
         return flushes;
     }
 
-    private void withCheckpointer(Path folder, BiConsumer<Checkpointer, MemoryStorage> test)
+    private void withCheckpointer(Path directory, BiConsumer<Checkpointer, MemoryStorage> test)
             throws IOException {
         var identity = new Identity(SELF.id(), CLUSTER);
-        try (var logDisk = new FolderDisk(folder.resolve("log"));
-                var tableDisk = new FolderDisk(folder.resolve("tables"));
+        try (var logDisk = new DirectoryDisk(directory.resolve("log"));
+                var tableDisk = new DirectoryDisk(directory.resolve("tables"));
                 var log = new SegmentedLog(logDisk, LOG, identity)) {
             SegmentedLog.create(logDisk, LOG, identity, appliedMembership());
             log.open();

@@ -17,7 +17,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.context.PartContext;
 import org.bellwether.node.loop.InlineLoop;
@@ -36,12 +36,12 @@ final class TableFlusherTest extends PartContext {
 
     private final Deque<Runnable> timers = new ArrayDeque<>();
     private final List<String> results = new ArrayList<>();
-    private final FolderDisk disk;
+    private final DirectoryDisk disk;
     private final MemoryStorage tables;
     private final TableFlusher flusher;
     private boolean isLogFull;
 
-    TableFlusherTest(@TempDir Path folder) throws IOException {
+    TableFlusherTest(@TempDir Path directory) throws IOException {
         super(SELF.id(),
                 new Membership(new ClusterId(new UUID(1, 2)), List.of(SELF)).bootstrapEntry());
         var loop = new InlineLoop() {
@@ -50,7 +50,7 @@ final class TableFlusherTest extends PartContext {
                 timers.add(task);
             }
         };
-        disk = new FolderDisk(folder);
+        disk = new DirectoryDisk(directory);
         tables = new MemoryStorage(disk);
         flusher = new TableFlusher(tables, new BackgroundThread(Runnable::run, loop, this), loop,
                 this);

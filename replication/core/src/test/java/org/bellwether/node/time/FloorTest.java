@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /// A cluster whose version is below the floor serves once one entry has raised it.
 class FloorTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private static void assertHasOldKey(RunningNode node) {
         assertEquals(OLD_KEY, node.store.get(OLD_KEY).join().orElseThrow().value());
@@ -33,7 +33,7 @@ class FloorTest {
     @ParameterizedTest
     @ValueSource(ints = {RulesVersion.V3, RulesVersion.V4, RulesVersion.V8})
     void majorityRaisesTheVersionWithoutTheThirdNode(int version) throws Exception {
-        try (var cluster = LocalCluster.belowFloor(folder, 3, version)) {
+        try (var cluster = LocalCluster.belowFloor(directory, 3, version)) {
             var alone = cluster.start(cluster.founders().get(0));
             assertTrue(String.valueOf(alone.view().notReady())
                     .contains("has cluster version " + version), alone.view()::toString);
@@ -57,7 +57,7 @@ class FloorTest {
     /// Deletes wait for the marker, so it must not wait for them.
     @Test
     void fullStorageDoesNotHoldBackTheMarker() throws Exception {
-        try (var cluster = LocalCluster.belowFloor(folder, 3, RulesVersion.V8)) {
+        try (var cluster = LocalCluster.belowFloor(directory, 3, RulesVersion.V8)) {
             cluster.beforeStart = node -> node.storage.lacksRoom = true;
             for (var member : cluster.founders())
                 cluster.start(member);

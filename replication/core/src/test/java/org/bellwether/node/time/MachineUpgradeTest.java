@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// node supports it. It then stays active.
 public class MachineUpgradeTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private static void put(RunningNode at, int number) {
         assertInstanceOf(Outcome.Applied.class, at.store.write(new Command.Put(
@@ -70,7 +70,7 @@ public class MachineUpgradeTest {
     @Test
     void operatorRaisesTheVersionOnceEveryNodeSupportsIt() throws Exception {
         var maintenance = MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ofMillis(50));
-        try (var cluster = new LocalCluster(folder, 3, LocalCluster.STEADY, maintenance)) {
+        try (var cluster = new LocalCluster(directory, 3, LocalCluster.STEADY, maintenance)) {
             put(cluster.leader(), 0);
             awaitVersion(cluster, RulesVersion.NEWEST);
             cluster.machineVersion = RulesVersion.NEWEST + 1;
@@ -120,7 +120,7 @@ public class MachineUpgradeTest {
     @Test
     void entryThatRaisedTheVersionDoesNotAnnounceTheNextOne() throws Exception {
         var maintenance = MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ofMillis(50));
-        try (var cluster = new LocalCluster(folder, 1, LocalCluster.STEADY, maintenance)) {
+        try (var cluster = new LocalCluster(directory, 1, LocalCluster.STEADY, maintenance)) {
             put(cluster.leader(), 0);
             awaitVersion(cluster, RulesVersion.NEWEST);
             var node = cluster.leader();
@@ -138,7 +138,7 @@ public class MachineUpgradeTest {
     @ValueSource(ints = {20, 48})
     void upgradeThatWasTakenBackGetsANewDay(int hoursLater) throws Exception {
         var maintenance = MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ofMillis(50));
-        try (var cluster = new LocalCluster(folder, 1, LocalCluster.STEADY, maintenance)) {
+        try (var cluster = new LocalCluster(directory, 1, LocalCluster.STEADY, maintenance)) {
             put(cluster.leader(), 0);
             cluster.machineVersion = RulesVersion.NEWEST + 1;
             restart(cluster, cluster.leader());
@@ -160,7 +160,7 @@ public class MachineUpgradeTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void rollbackCancelsTheFinalizationTimeOnEveryNode(boolean ofLeader) throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             announceNextVersion(cluster);
 
             cluster.machineVersion = RulesVersion.NEWEST;
@@ -183,7 +183,7 @@ public class MachineUpgradeTest {
 
     @Test
     void nodeThatIsDownDelaysTheUpgrade() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             announceNextVersion(cluster);
             var stopped = cluster.replica();
             stopped.stop();
@@ -195,7 +195,7 @@ public class MachineUpgradeTest {
 
     @Test
     void nodeThatStopsWhileTheUpgradeWaitsForASlowWriteDelaysIt() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             announceNextVersion(cluster);
             var leader = cluster.leader();
             var stopped = cluster.replica();
@@ -233,7 +233,7 @@ public class MachineUpgradeTest {
     @Test
     void versionIsRaisedAfterAWhileWithoutAnOperator() throws Exception {
         var maintenance = MaintenanceConfig.DEFAULT.withUpgradeAfter(Duration.ofMillis(300));
-        try (var cluster = new LocalCluster(folder, 3, LocalCluster.STEADY, maintenance)) {
+        try (var cluster = new LocalCluster(directory, 3, LocalCluster.STEADY, maintenance)) {
             put(cluster.leader(), 0);
             cluster.machineVersion = RulesVersion.NEWEST + 1;
             for (var node : List.copyOf(cluster.nodes()))
@@ -244,7 +244,7 @@ public class MachineUpgradeTest {
 
     @Test
     void electionsAndRestartsDoNotMoveTheFinalization() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             announceNextVersion(cluster);
             var announced = announcement(cluster.leader());
             for (int i = 0; i < 3; i++) {
@@ -266,7 +266,7 @@ public class MachineUpgradeTest {
     @Test
     void learnerThatIsDownDoesNotDelayTheFinalization() throws Exception {
         var maintenance = MaintenanceConfig.DEFAULT.withUpgradeAfter(Duration.ofMillis(300));
-        try (var cluster = new LocalCluster(folder, 3, LocalCluster.STEADY, maintenance)) {
+        try (var cluster = new LocalCluster(directory, 3, LocalCluster.STEADY, maintenance)) {
             put(cluster.leader(), 0);
             cluster.join(cluster.leader(), "n4").stop();
             cluster.machineVersion = RulesVersion.NEWEST + 1;
@@ -281,7 +281,7 @@ public class MachineUpgradeTest {
     /// Release 0.6.0 leaves the note as it is.
     @Test
     void termWithoutARenewalVoidsTheAnnouncement() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1)) {
+        try (var cluster = new LocalCluster(directory, 1)) {
             announceNextVersion(cluster);
             restart(cluster, cluster.leader());
             awaitNodesWithFinalizationTime(cluster, 1);
@@ -301,7 +301,7 @@ public class MachineUpgradeTest {
     @Test
     void upgradeFollowsASlowWriteDuringWhichTheTablesFillUp() throws Exception {
         var maintenance = MaintenanceConfig.DEFAULT.withUpgradeAfter(Duration.ofMillis(500));
-        try (var cluster = new LocalCluster(folder, 1, LocalCluster.STEADY, maintenance)) {
+        try (var cluster = new LocalCluster(directory, 1, LocalCluster.STEADY, maintenance)) {
             put(cluster.leader(), 0);
             cluster.machineVersion = RulesVersion.NEWEST + 1;
             restart(cluster, cluster.leader());

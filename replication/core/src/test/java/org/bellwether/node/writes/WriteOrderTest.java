@@ -39,7 +39,7 @@ class WriteOrderTest {
     private static final int UNANSWERED_MAX = 64;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static RunningNode third(LocalCluster cluster, RunningNode one,
             RunningNode other) {
@@ -66,7 +66,7 @@ class WriteOrderTest {
     /// A transfer loses no write.
     @Test
     void pipelinedWritesKeepTheirOrderDuringTransfers() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var from = cluster.leader();
             var writer = cluster.replica();
@@ -127,7 +127,7 @@ class WriteOrderTest {
         var patient = new ClusterConfig(Duration.ofMillis(10), Duration.ofMillis(50),
                 Duration.ofSeconds(5), Duration.ofMillis(50), Duration.ofSeconds(20),
                 Duration.ZERO);
-        try (var cluster = new LocalCluster(folder, 3, patient)) {
+        try (var cluster = new LocalCluster(directory, 3, patient)) {
             cluster.awaitReady();
             var former = cluster.leader();
             var writer = cluster.replica();
@@ -190,7 +190,7 @@ class WriteOrderTest {
     /// A leader that was paused may find an old write in its socket.
     @Test
     void forwardedWriteThatArrivesTooLateIsRefused() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(directory, 3)) {
             cluster.awaitReady();
             var former = cluster.leader();
             var writer = cluster.replica();

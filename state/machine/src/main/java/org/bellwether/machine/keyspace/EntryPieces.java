@@ -6,7 +6,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.storage.RowReader;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.jspecify.annotations.Nullable;
 
 /// The pieces of an entry that is too large for one record of the log. Each waits in a row of its
@@ -38,7 +38,7 @@ public final class EntryPieces {
 
     private static byte[] require(@Nullable Versioned row, int number) {
         if (row == null)
-            throw new StorageDamagedException("piece " + number + " of a large write is missing");
+            throw new CorruptStorageException("piece " + number + " of a large write is missing");
         return row.value().array();
     }
 }

@@ -11,7 +11,7 @@ import org.bellwether.machine.rows.CollectionRow;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.storage.Stamp;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of all databases at one moment of cluster time. Expired keys are absent, whether their rows were deleted or not.
@@ -93,7 +93,7 @@ public interface Keyspace {
     /// Returns the value of a row that another row refers to.
     default Bytes required(Bytes rowKey) {
         var row = row(rowKey);
-        if (row == null) throw new StorageDamagedException("the row '" + rowKey + "' is missing");
+        if (row == null) throw new CorruptStorageException("the row '" + rowKey + "' is missing");
         return row.value();
     }
 
@@ -105,7 +105,7 @@ public interface Keyspace {
     default byte[] block(long id) {
         var row = blockRow(id);
         if (row == null)
-            throw new StorageDamagedException("block " + id + " of a collection is missing");
+            throw new CorruptStorageException("block " + id + " of a collection is missing");
         return row.value().array();
     }
 

@@ -10,7 +10,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.rows.RowKeys;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.jspecify.annotations.Nullable;
 
 /// The loaded scripts and functions in the tables: one string of bytes, cut into rows of equal size.
@@ -86,7 +86,7 @@ public record ScriptPages(long version, long replacedAt, int length) {
     private Bytes page(int number, Function<Bytes, @Nullable Versioned> rows) {
         var row = rows.apply(RowKeys.ofScriptPage(number));
         if (row == null || row.value().length() != pageBytes(number))
-            throw new StorageDamagedException("page " + number + " of the scripts is missing");
+            throw new CorruptStorageException("page " + number + " of the scripts is missing");
         return row.value();
     }
 

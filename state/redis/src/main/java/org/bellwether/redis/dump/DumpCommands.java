@@ -93,7 +93,7 @@ public final class DumpCommands {
         boolean existed = keys.delete(key);
         try {
             new ValueRestorer(call, key).restore(payload, RdbReader.versionOf(call.raw(3)));
-        } catch (RdbFormatException damaged) {
+        } catch (RdbFormatException corrupt) {
             throw new CommandError("ERR Bad data format");
         }
         if (options.isDate && millis > 0 && millis <= call.nowMillis()

@@ -116,10 +116,10 @@ public final class RdbFileReader {
             for (int code = in.readByte(); code != END; code = in.readByte())
                 readRecord(code);
             if (version >= FIRST_VERSION_WITH_CHECKSUM) checkSum();
-        } catch (RdbFormatException damaged) {
+        } catch (RdbFormatException corrupt) {
             var what = in.hasEnded()
                     ? "the data ends too early"
-                    : Objects.requireNonNullElse(damaged.getMessage(), "the data is corrupt");
+                    : Objects.requireNonNullElse(corrupt.getMessage(), "the data is corrupt");
             throw new RdbFormatException("offset " + in.offset() + (key == null
                     ? ""
                     : ", in the key " + Words.shown(key.name().array()) + " of database "

@@ -31,7 +31,7 @@ final class ValueReader {
         this.parts = parts;
     }
 
-    /// @throws RdbFormatException if the value is damaged
+    /// @throws RdbFormatException if the value is corrupt
     void read(DumpType type) {
         switch (type) {
             case STRING -> parts.accept(new ValuePart.WholeString(in.fields.readString()));

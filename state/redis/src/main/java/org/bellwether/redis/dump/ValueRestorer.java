@@ -48,7 +48,7 @@ final class ValueRestorer {
     }
 
     /// @param version in the payload's footer
-    /// @throws RdbFormatException if the payload is damaged
+    /// @throws RdbFormatException if the payload is corrupt
     void restore(PayloadInput in, int version) {
         var type = DumpType.of(in.fields.readByte(), version);
         require(!type.isOfReleaseCandidate());

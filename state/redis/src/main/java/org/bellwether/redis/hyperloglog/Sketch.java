@@ -8,7 +8,7 @@ import org.bellwether.machine.tree.Work;
 import org.bellwether.redis.toolkit.CommandError;
 
 /// One HyperLogLog in Redis's format (see `docs/formats.md`), as one command sees and changes it. Any client can write the
-/// string, so each method checks the bytes that it uses, and throws a [CommandError] if they are damaged.
+/// string, so each method checks the bytes that it uses, and throws a [CommandError] if they are corrupt.
 ///
 /// A sparse value has many possible encodings. Runs are split and joined by the same rules as in Redis, so that the same
 /// commands give the same bytes, and make the value dense at the same moment.
@@ -29,7 +29,7 @@ final class Sketch {
 
     /// Redis's default for `hll-sparse-max-bytes`. A value that would grow beyond it becomes dense.
     private static final int SPARSE_GROWTH_BYTES_MAX = 3000;
-    /// Two bytes for each register. A longer value is damaged.
+    /// Two bytes for each register. A longer value is corrupt.
     private static final int SPARSE_BYTES_MAX = HEADER_BYTES + 2 * Registers.COUNT;
     private static final int RANK_FLAG = 0x80;
     private static final int LONG_ZEROS_FLAG = 0x40;
@@ -78,7 +78,7 @@ final class Sketch {
         return new Sketch(bytes, length, work);
     }
 
-    private static CommandError damaged() {
+    private static CommandError corruption() {
         return new CommandError("INVALIDOBJ Corrupted HLL object detected");
     }
 
@@ -211,18 +211,18 @@ final class Sketch {
     }
 
     private void mergeSparseInto(Registers registers) {
-        if (length > SPARSE_BYTES_MAX) throw damaged();
+        if (length > SPARSE_BYTES_MAX) throw corruption();
         work.add(length / 2);
         int index = 0;
         for (int run = HEADER_BYTES; run < length; run = after(run)) {
             int end = index + registersOf(run);
-            if (end > Registers.COUNT) throw damaged();
+            if (end > Registers.COUNT) throw corruption();
             int rank = rankOf(run);
             for (int i = index; rank > 0 && i < end; i++)
                 registers.raise(i, rank);
             index = end;
         }
-        if (index != Registers.COUNT) throw damaged();
+        if (index != Registers.COUNT) throw corruption();
     }
 
     private boolean raiseSparse(int index, int rank) {
@@ -250,7 +250,7 @@ final class Sketch {
 
     /// Returns the run that holds a register, and sets [#knownRun] to the run before it, or to the first run.
     private int findRun(int index) {
-        if (length > SPARSE_BYTES_MAX || length == HEADER_BYTES) throw damaged();
+        if (length > SPARSE_BYTES_MAX || length == HEADER_BYTES) throw corruption();
         if (index < knownIndex + registersOf(knownRun)) {
             knownRun = HEADER_BYTES;
             knownIndex = 0;
@@ -267,7 +267,7 @@ final class Sketch {
             run = after(run);
         }
         work.add(1 + (run - start) / STEP_RUN_BYTES);
-        if (run >= length) throw damaged();
+        if (run >= length) throw corruption();
         return run;
     }
 

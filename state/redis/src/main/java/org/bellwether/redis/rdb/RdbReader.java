@@ -3,7 +3,7 @@ package org.bellwether.redis.rdb;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.bellwether.redis.rdb.RdbFormatException.require;
 
-/// Reads the fields of a payload. Each method throws [RdbFormatException] if its field is damaged.
+/// Reads the fields of a payload. Each method throws [RdbFormatException] if its field is corrupt.
 public final class RdbReader {
     /// The reply of Redis if [#hasValidFooter] is false.
     public static final String INVALID_FOOTER = "ERR DUMP payload version or checksum are wrong";

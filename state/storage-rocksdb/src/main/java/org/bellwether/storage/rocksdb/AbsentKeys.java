@@ -62,7 +62,7 @@ final class AbsentKeys implements AutoCloseable {
                 });
                 isComplete = true;
             } catch (IllegalStateException | StorageException ended) {
-                // The scan was cancelled, or a row is damaged. A read of that row reports it.
+                // The scan was cancelled, or a row is corrupt. A read of that row reports it.
             }
         }
     }

@@ -36,7 +36,7 @@ final class CompactionPace {
     private static final long IDLE_CHECK_NANOS = Duration.ofMillis(50).toNanos();
 
     private final RocksDB db;
-    private final File folder;
+    private final File directory;
     private final boolean compacts;
     private volatile boolean hasBadBlock;
     private final long memtableBytes;
@@ -53,9 +53,9 @@ final class CompactionPace {
     private volatile boolean isMergingNewFiles;
     private volatile long lackingSinceNanos;
 
-    CompactionPace(RocksDB db, Path folder, RocksConfig config, boolean hasBadBlock) {
+    CompactionPace(RocksDB db, Path directory, RocksConfig config, boolean hasBadBlock) {
         this.db = db;
-        this.folder = folder.toFile();
+        this.directory = directory.toFile();
         this.compacts = config.compacts();
         this.hasBadBlock = hasBadBlock;
         this.memtableBytes = config.memtableBytes();
@@ -121,7 +121,7 @@ final class CompactionPace {
     void adapt() {
         if (!compacts) return;
         checkedNanos = System.nanoTime();
-        long free = folder.getUsableSpace();
+        long free = directory.getUsableSpace();
         if (hasBadBlock) {
             goOnWithoutMerges(free);
             return;

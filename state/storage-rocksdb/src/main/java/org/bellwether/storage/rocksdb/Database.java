@@ -10,7 +10,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage.Change;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.StorageFullException;
 import org.bellwether.storage.SyncedLog;
@@ -102,7 +102,7 @@ final class Database {
             if (place.fresh())
                 opened.put(writing, Rows.metadataKey(), Rows.metadata(CommitMetadata.NONE));
             var row = opened.get(Rows.metadataKey());
-            if (row == null) throw new StorageDamagedException("no metadata in " + place.path());
+            if (row == null) throw new CorruptStorageException("no metadata in " + place.path());
             this.metadata = Rows.metadata(row);
             this.writtenMetadata = metadata;
             var kept = opened.get(Rows.originKey());
@@ -141,9 +141,9 @@ final class Database {
         isRetired = true;
     }
 
-    /// Returns what a view should throw. Damage of a retired database says nothing about the tables.
+    /// Returns what a view should throw. Corruption of a retired database says nothing about the tables.
     StorageException failureOfView(StorageException failure) {
-        return isRetired && failure instanceof StorageDamagedException
+        return isRetired && failure instanceof CorruptStorageException
                 ? new StorageException("the data was replaced during the read", failure)
                 : failure;
     }

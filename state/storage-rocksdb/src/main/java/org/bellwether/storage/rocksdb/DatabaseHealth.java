@@ -1,10 +1,10 @@
 package org.bellwether.storage.rocksdb;
 
 import java.util.function.BooleanSupplier;
-import org.bellwether.storage.TableDamage.Severity;
+import org.bellwether.storage.TableCorruption.Severity;
 import org.bellwether.storage.StorageBehindException;
 import org.bellwether.storage.StorageCongestedException;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.StorageFullException;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +48,8 @@ final class DatabaseHealth {
         var why = broken;
         if (why == null) return;
         var told = "the storage engine has failed: " + why.getMessage();
-        throw why instanceof StorageDamagedException damaged
-                ? new StorageDamagedException(told, why, damaged.afterRestart().severity())
+        throw why instanceof CorruptStorageException corrupt
+                ? new CorruptStorageException(told, why, corrupt.afterRestart().severity())
                 : new StorageException(told, why);
     }
 
@@ -133,8 +133,8 @@ final class DatabaseHealth {
             }
             case StorageBehindException _ -> behind = true;
             // Only a merge reads rows for a write, and the next start stops the merges.
-            case StorageDamagedException _ -> {
-                told = new StorageDamagedException(String.valueOf(told.getMessage()), why,
+            case CorruptStorageException _ -> {
+                told = new CorruptStorageException(String.valueOf(told.getMessage()), why,
                         Severity.BAD_BLOCK);
                 broken = told;
             }

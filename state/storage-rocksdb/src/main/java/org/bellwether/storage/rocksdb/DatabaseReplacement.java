@@ -49,7 +49,7 @@ final class DatabaseReplacement implements AutoCloseable {
         if (ready != null && ready.old == old) return ready.replacement;
         if (ready != null) {
             ready.replacement.references.release();
-            storage.folder().remove(ready.replacement.number());
+            storage.directory().remove(ready.replacement.number());
         }
         long now = System.nanoTime();
         if (now - triedNanos >= RETRY_NANOS && building.compareAndSet(false, true)) {
@@ -69,14 +69,14 @@ final class DatabaseReplacement implements AutoCloseable {
 
     private void build(Database old) throws RocksDBException, IOException {
         old.references.acquire("the state");
-        long number = storage.folder().nextNumber();
+        long number = storage.directory().nextNumber();
         try {
             requireSpace(old.db().getLongProperty("rocksdb.cur-size-all-mem-tables"));
             copyFiles(old, number);
             copyChanges(old.db(), number);
             built.set(new Built(old, storage.open(number, false)));
         } catch (IOException | RocksDBException | StorageException failed) {
-            storage.folder().remove(number);
+            storage.directory().remove(number);
             throw failed;
         } finally {
             old.references.release();
@@ -86,7 +86,8 @@ final class DatabaseReplacement implements AutoCloseable {
     private void copyFiles(Database old, long number) throws RocksDBException, IOException {
         old.db().pauseBackgroundWork();
         try {
-            StateCopy.copy(storage.folder().state(old.number()), storage.folder().state(number));
+            StateCopy.copy(storage.directory().state(old.number()),
+                    storage.directory().state(number));
         } finally {
             old.db().continueBackgroundWork();
         }
@@ -95,7 +96,7 @@ final class DatabaseReplacement implements AutoCloseable {
     /// A quota does not show in the free space of the file system, so this writes as much as the replacement will need.
     private void requireSpace(long bytes) throws IOException {
         var zeros = ByteBuffer.allocate(PROBE_BYTES);
-        var disk = storage.folder().disk();
+        var disk = storage.directory().disk();
         try (var probe = disk.open(PROBE)) {
             for (long at = 0; at < bytes + PROBE_BYTES; at += PROBE_BYTES)
                 probe.write(new ByteBuffer[]{zeros.clear()}, at);
@@ -107,7 +108,7 @@ final class DatabaseReplacement implements AutoCloseable {
 
     private void copyChanges(RocksDB from, long number) throws RocksDBException {
         try (var options = storage.options();
-                var to = RocksDB.open(options, storage.folder().state(number).toString())) {
+                var to = RocksDB.open(options, storage.directory().state(number).toString())) {
             copyChanges(from, to);
             try (var wait = new FlushOptions().setWaitForFlush(true)) {
                 to.flush(wait);

@@ -58,7 +58,7 @@ final class ExpirySearch {
     void prepare() {
         try {
             search(kind, 0, end, UNLIMITED);
-        } catch (StorageException damaged) {
+        } catch (StorageException corrupt) {
             // The next search reports it.
         }
     }

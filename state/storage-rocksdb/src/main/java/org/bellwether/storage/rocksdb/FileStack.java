@@ -13,7 +13,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.ReadableRows;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -83,7 +83,7 @@ final class FileStack implements ReadableRows {
         try {
             return new Label(metadata == null ? null : Rows.metadata(metadata), isCurrent[0],
                     Bytes.wrap(origin));
-        } catch (StorageDamagedException corrupt) {
+        } catch (CorruptStorageException corrupt) {
             return Label.UNREADABLE;
         }
     }

@@ -33,17 +33,17 @@ final class FileVerifier {
     private static final int CRC_ROTATION = 15;
     private static final int CRC_MASK = 0xa282ead8;
 
-    private final TablesFolder folder;
+    private final TablesDirectory directory;
     private final RocksDB db;
     private final Path state;
     private final RocksConfig config;
     private final Runnable pause;
 
     /// The caller holds a reference to the database.
-    FileVerifier(TablesFolder folder, Database database, RocksConfig config, Runnable pause) {
-        this.folder = folder;
+    FileVerifier(TablesDirectory directory, Database database, RocksConfig config, Runnable pause) {
+        this.directory = directory;
         this.db = database.db();
-        this.state = folder.state(database.number());
+        this.state = directory.state(database.number());
         this.config = config.withCacheBytes(CACHE_BYTES);
         this.pause = pause;
     }
@@ -51,7 +51,7 @@ final class FileVerifier {
     List<CorruptFile> run() {
         var found = new ArrayList<CorruptFile>();
         try {
-            var ofActive = folder.verifyActive() == null ? null : folder.verifyActive();
+            var ofActive = directory.verifyActive() == null ? null : directory.verifyActive();
             if (ofActive != null) found.add(new CorruptFile(ofActive, true));
             var ofManifest = verifyManifest() == null ? null : verifyManifest();
             if (ofManifest != null) found.add(new CorruptFile(ofManifest, false));
@@ -129,7 +129,7 @@ final class FileVerifier {
             return "it is missing";
         } catch (RocksDBException failed) {
             if (Files.notExists(path)) return "it is missing";
-            if (RocksFailures.isDamage(failed)) return String.valueOf(failed.getMessage());
+            if (RocksFailures.isCorruption(failed)) return String.valueOf(failed.getMessage());
             throw failed;
         }
     }

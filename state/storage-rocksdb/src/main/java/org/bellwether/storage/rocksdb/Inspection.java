@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.storage.CommitMetadata;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.TableChecksum;
 import org.jspecify.annotations.Nullable;
@@ -27,25 +27,25 @@ import org.rocksdb.SstFileReader;
 public record Inspection(CommitMetadata metadata, Bytes origin, List<String> findings) {
 
     /// Reads and checks every file.
-    public static Inspection of(Path folder, RocksConfig config) {
-        try (var tables = new TablesFolder(folder)) {
+    public static Inspection of(Path directory, RocksConfig config) {
+        try (var tables = new TablesDirectory(directory)) {
             NativeLibrary.loadSparing(tables.path());
             if (tables.active() == 0)
                 return new Inspection(CommitMetadata.NONE, Bytes.EMPTY, List.of());
             return of(tables, config);
-        } catch (StorageException damaged) {
-            return failed(damaged);
+        } catch (StorageException corrupt) {
+            return failed(corrupt);
         }
     }
 
-    private static Inspection of(TablesFolder tables, RocksConfig config) {
+    private static Inspection of(TablesDirectory tables, RocksConfig config) {
         var state = tables.state(tables.active());
         try (var tuning = new Tuning(config);
                 var options = tuning.options();
                 var db = RocksDB.openReadOnly(options, state.toString())) {
-            var findings = damage(db, options);
+            var findings = corruption(db, options);
             var metadataRow = db.get(Rows.metadataKey());
-            if (metadataRow == null) throw new StorageDamagedException("no metadata in " + state);
+            if (metadataRow == null) throw new CorruptStorageException("no metadata in " + state);
             var metadata = Rows.metadata(metadataRow);
             var origin = db.get(Rows.originKey());
             if (findings.isEmpty()) {
@@ -56,40 +56,40 @@ public record Inspection(CommitMetadata metadata, Bytes origin, List<String> fin
             }
             return new Inspection(metadata, origin == null ? Bytes.EMPTY : Bytes.wrap(origin),
                     List.copyOf(findings));
-        } catch (RocksDBException damaged) {
-            var findings = RocksFailures.isDamage(damaged)
-                    && String.valueOf(damaged.getMessage()).contains(".sst")
-                            ? damageOfListedFiles(state, config)
+        } catch (RocksDBException corrupt) {
+            var findings = RocksFailures.isCorruption(corrupt)
+                    && String.valueOf(corrupt.getMessage()).contains(".sst")
+                            ? corruptionOfListedFiles(state, config)
                             : List.<String>of();
             return findings.isEmpty()
-                    ? failed(RocksFailures.translate("cannot read " + state, damaged))
+                    ? failed(RocksFailures.translate("cannot read " + state, corrupt))
                     : new Inspection(CommitMetadata.NONE, Bytes.EMPTY, findings);
         }
     }
 
     /// A normal open fails at the first file that is missing or has the wrong size. This finds all
     /// of them, or none if the manifest cannot be read.
-    private static List<String> damageOfListedFiles(Path state, RocksConfig config) {
+    private static List<String> corruptionOfListedFiles(Path state, RocksConfig config) {
         try (var tuning = new Tuning(config);
                 var options = tuning.optionsForCorruptFiles();
                 var db = RocksDB.openReadOnly(options, state.toString())) {
-            return List.copyOf(damage(db, options));
+            return List.copyOf(corruption(db, options));
         } catch (RocksDBException unreadable) {
             return List.of();
         }
     }
 
-    private static Inspection failed(StorageException damaged) {
+    private static Inspection failed(StorageException corrupt) {
         return new Inspection(CommitMetadata.NONE, Bytes.EMPTY,
-                List.of(String.valueOf(damaged.getMessage())));
+                List.of(String.valueOf(corrupt.getMessage())));
     }
 
-    /// Reads each file separately, to find all damaged ones.
-    private static List<String> damage(RocksDB db, Options options) {
+    /// Reads each file separately, to find all corrupt ones.
+    private static List<String> corruption(RocksDB db, Options options) {
         var findings = new ArrayList<String>();
         for (var file : db.getLiveFilesMetaData()) {
             var path = Path.of(file.path() + file.fileName());
-            var reason = damageOf(path, file.size(), options);
+            var reason = corruptionOf(path, file.size(), options);
             if (reason != null)
                 findings.add(
                         path.getName(path.getNameCount() - 2) + file.fileName() + ": " + reason);
@@ -98,7 +98,7 @@ public record Inspection(CommitMetadata metadata, Bytes origin, List<String> fin
         return findings;
     }
 
-    private static @Nullable String damageOf(Path file, long expectedBytes, Options options) {
+    private static @Nullable String corruptionOf(Path file, long expectedBytes, Options options) {
         try (var reader = new SstFileReader(options)) {
             long bytes = Files.size(file);
             if (bytes != expectedBytes)
@@ -110,8 +110,8 @@ public record Inspection(CommitMetadata metadata, Bytes origin, List<String> fin
             return "it is missing";
         } catch (IOException failed) {
             return RocksFailures.translate("it cannot be read", failed).getMessage();
-        } catch (RocksDBException damaged) {
-            return RocksFailures.translate("it cannot be read", damaged).getMessage();
+        } catch (RocksDBException corrupt) {
+            return RocksFailures.translate("it cannot be read", corrupt).getMessage();
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.RowStorage.Change;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.TableChecksum;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -118,7 +118,7 @@ final class LargeRows {
                 var part = partKey(prefix, at / PART_BYTES);
                 int length = Math.min(PART_BYTES, bytes - at);
                 if (db.get(reading, part, buffer) != length)
-                    throw new StorageDamagedException("a part of a large value is missing");
+                    throw new CorruptStorageException("a part of a large value is missing");
                 parts.accept(ByteBuffer.wrap(buffer, 0, length));
             }
         } catch (RocksDBException failed) {

@@ -9,12 +9,12 @@ import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
-/// Loads RocksDB's native library, which must be a file in a folder that allows execution. By default, RocksDB
-/// unpacks 15 MB into the temporary folder under a new name for every process, and a killed process leaves the file
-/// there. Therefore the library is kept in the folder of the tables under a fixed name; the temporary folder is the
+/// Loads RocksDB's native library, which must be a file in a directory that allows execution. By default, RocksDB
+/// unpacks 15 MB into the temporary directory under a new name for every process, and a killed process leaves the file
+/// there. Therefore the library is kept in the directory of the tables under a fixed name; the temporary directory is the
 /// fallback. The images have the library in their Java runtime, where RocksDB looks first.
 public final class NativeLibrary {
-    private static final String FOLDER = "native";
+    private static final String DIRECTORY = "native";
     private static boolean loaded;
 
     private NativeLibrary() {}
@@ -29,11 +29,11 @@ public final class NativeLibrary {
         }
     }
 
-    /// @throws StorageException if the library cannot be loaded from either folder; the message says why, and what to
+    /// @throws StorageException if the library cannot be loaded from either directory; the message says why, and what to
     ///                          do
-    static synchronized void load(Path folder) {
+    static synchronized void load(Path directory) {
         if (loaded) return;
-        var own = folder.resolve(FOLDER);
+        var own = directory.resolve(DIRECTORY);
         var first = tryLoad(own);
         var second = first == null ? null : tryLoad(null);
         if (first != null && second != null) {
@@ -56,24 +56,24 @@ public final class NativeLibrary {
         loaded = true;
     }
 
-    /// Like [#load], but writes into the folder only if the temporary one does not work.
-    static synchronized void loadSparing(Path folder) {
+    /// Like [#load], but writes into the directory only if the temporary one does not work.
+    static synchronized void loadSparing(Path directory) {
         if (loaded) return;
         if (tryLoad(null) != null) {
-            load(folder);
+            load(directory);
             return;
         }
         RocksDB.loadLibrary();
         loaded = true;
     }
 
-    /// @param folder null for the temporary folder
+    /// @param directory null for the temporary directory
     /// @return the error; null if the library was loaded
-    private static @Nullable Throwable tryLoad(@Nullable Path folder) {
+    private static @Nullable Throwable tryLoad(@Nullable Path directory) {
         try {
-            if (folder != null) Files.createDirectories(folder);
+            if (directory != null) Files.createDirectories(directory);
             NativeLibraryLoader.getInstance()
-                    .loadLibrary(folder == null ? null : folder.toString());
+                    .loadLibrary(directory == null ? null : directory.toString());
             return null;
         } catch (IOException | LinkageError | RuntimeException failed) {
             return failed;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.ReadableRows;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.LiveFileMetaData;
@@ -74,11 +74,11 @@ public final class ReadableStates implements AutoCloseable {
 
     /// Returns the active state; all finished ones, the newest first, if that is unknown.
     private List<Path> states() throws IOException {
-        try (var folder = new TablesFolder(tables)) {
-            return folder.active() == 0 ? List.of() : List.of(folder.state(folder.active()));
-        } catch (StorageDamagedException corrupt) {
+        try (var dir = new TablesDirectory(tables)) {
+            return dir.active() == 0 ? List.of() : List.of(dir.state(dir.active()));
+        } catch (CorruptStorageException corrupt) {
             return entriesOf(tables, STATE).reversed().stream()
-                    .filter(state -> !Files.exists(state.resolve(TablesFolder.PARTS))).toList();
+                    .filter(state -> !Files.exists(state.resolve(TablesDirectory.PARTS))).toList();
         }
     }
 

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.bellwether.disk.Disk.DiskFullException;
 import org.bellwether.disk.SystemError;
 import org.bellwether.storage.StorageBehindException;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.StorageFullException;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +32,8 @@ final class RocksFailures {
         if (isStall(failed.getStatus()))
             return new StorageBehindException(doing + ": too many writes are pending", failed);
         var told = doing + ": " + describe(failed);
-        return isDamage(failed)
-                ? new StorageDamagedException(told, failed)
+        return isCorruption(failed)
+                ? new CorruptStorageException(told, failed)
                 : new StorageException(told, failed);
     }
 
@@ -66,7 +66,7 @@ final class RocksFailures {
 
     /// A wrong checksum, files that are missing or do not belong together, or a sector of a sorted
     /// file that the disk cannot read; not a lack of permissions, or a failed write.
-    static boolean isDamage(RocksDBException failed) {
+    static boolean isCorruption(RocksDBException failed) {
         var status = failed.getStatus();
         if (status == null) return false;
         if (status.getCode() == Status.Code.Corruption) return true;

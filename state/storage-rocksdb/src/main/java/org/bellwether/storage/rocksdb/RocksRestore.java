@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.Restore;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.Options;
@@ -26,7 +26,7 @@ final class RocksRestore implements Restore {
 
     private final RocksStorage owner;
     private final long number;
-    private final Path folder;
+    private final Path directory;
     private final List<String> parts = new ArrayList<>();
     private final EnvOptions environment = new EnvOptions();
     private final Options options;
@@ -40,16 +40,16 @@ final class RocksRestore implements Restore {
     private boolean isPlaceholder;
     private boolean ended;
 
-    RocksRestore(RocksStorage owner, long number, Path folder, Options options) {
+    RocksRestore(RocksStorage owner, long number, Path directory, Options options) {
         this.owner = owner;
         this.number = number;
-        this.folder = folder;
+        this.directory = directory;
         this.options = options;
         try {
-            Files.createDirectories(folder.resolve(TablesFolder.PARTS));
+            Files.createDirectories(directory.resolve(TablesDirectory.PARTS));
         } catch (IOException failed) {
             close();
-            throw RocksFailures.translate("cannot restore into " + folder, failed);
+            throw RocksFailures.translate("cannot restore into " + directory, failed);
         }
     }
 
@@ -76,14 +76,15 @@ final class RocksRestore implements Restore {
             if (value.expires() != Versioned.NEVER)
                 database().putExpiry(new ExpiryRow(value.expires(), key));
         } catch (RocksDBException failed) {
-            throw RocksFailures.translate("cannot restore into " + folder, failed);
+            throw RocksFailures.translate("cannot restore into " + directory, failed);
         }
         last = key;
     }
 
     private SstFileWriter nextPart() throws RocksDBException {
         endPart();
-        var path = folder.resolve(TablesFolder.PARTS).resolve("%08d.sst".formatted(parts.size()))
+        var path = directory.resolve(TablesDirectory.PARTS)
+                .resolve("%08d.sst".formatted(parts.size()))
                 .toString();
         var next = new SstFileWriter(environment, options);
         part = next;
@@ -109,16 +110,16 @@ final class RocksRestore implements Restore {
         try {
             endPart();
         } catch (RocksDBException failed) {
-            throw RocksFailures.translate("cannot restore into " + folder, failed);
+            throw RocksFailures.translate("cannot restore into " + directory, failed);
         }
         for (var each : parts)
             verify(each);
         database().ingest(parts, metadata, origin);
         try {
-            Folders.delete(folder.resolve(TablesFolder.PARTS)); // emptied: its files have moved
-            Folders.sync(folder);
+            Directories.delete(directory.resolve(TablesDirectory.PARTS)); // emptied: its files have moved
+            Directories.sync(directory);
         } catch (IOException failed) {
-            throw RocksFailures.translate("cannot clean up " + folder, failed);
+            throw RocksFailures.translate("cannot clean up " + directory, failed);
         }
         finished = true;
     }
@@ -148,7 +149,7 @@ final class RocksRestore implements Restore {
             reader.verifyChecksum();
         } catch (RocksDBException bad) {
             var failure = RocksFailures.translate("the restored data cannot be read back", bad);
-            throw new StorageDamagedException(String.valueOf(failure.getMessage()), bad);
+            throw new CorruptStorageException(String.valueOf(failure.getMessage()), bad);
         }
     }
 
@@ -192,7 +193,7 @@ final class RocksRestore implements Restore {
         if (part != null) part.close();
         if (database != null) database.references.release();
         try {
-            owner.folder().remove(number);
+            owner.directory().remove(number);
         } finally {
             releaseResources();
         }

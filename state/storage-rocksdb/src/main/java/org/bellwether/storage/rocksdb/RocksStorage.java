@@ -22,7 +22,7 @@ import org.bellwether.storage.StorageCongestedException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.StorageFullException;
 import org.bellwether.storage.SyncedLog;
-import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableCorruption;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
@@ -50,7 +50,7 @@ public final class RocksStorage implements Storage {
     /// The filter of [AbsentKeys] needs at most this fraction of the memory that rows get.
     private static final int FILTER_SHARE = 16;
 
-    private final TablesFolder folder;
+    private final TablesDirectory directory;
     private final RocksConfig config;
     private final Tuning tuning;
     private final SlowDiskDetector slowDiskDetector;
@@ -61,15 +61,15 @@ public final class RocksStorage implements Storage {
     private final RowCache rows;
     private final SequentialReads sequential;
     private final AbsentKeys absent;
-    /// Held by every user of files in the folder.
+    /// Held by every user of files in the directory.
     final References references;
     private final Queue<Database> retired = new ConcurrentLinkedQueue<>();
     /// Only used by the thread that flushes.
     private final List<Database> closing = new ArrayList<>();
-    private final @Nullable TableDamage damageAtStart;
+    private final @Nullable TableCorruption corruptionAtStart;
     /// The states beside a placeholder. Only used by the thread that flushes.
-    private final List<Long> damagedStates = new ArrayList<>();
-    private volatile long damagedBytes;
+    private final List<Long> corruptStates = new ArrayList<>();
+    private volatile long corruptBytes;
     /// Whether the current state has one. Only a state that is created anew does not inherit it.
     private volatile boolean hasBadBlock;
     /// The state that must never become the current one; 0 if there is none.
@@ -78,24 +78,25 @@ public final class RocksStorage implements Storage {
     private volatile long durable;
     private volatile boolean closed;
 
-    /// Opens the tables in a folder, which is created if necessary. This reads and deletes files and may block.
+    /// Opens the tables in a directory, which is created if necessary. This reads and deletes files and may block.
     ///
-    /// @throws StorageException if the tables are in use, damaged or of an unknown format version, or if RocksDB
+    /// @throws StorageException if the tables are in use, corrupt or of an unknown format version, or if RocksDB
     ///                          cannot be loaded; then nothing stays open
-    public static RocksStorage open(Path folder, RocksConfig config) {
-        return open(new TablesFolder(folder), config, null);
+    public static RocksStorage open(Path directory, RocksConfig config) {
+        return open(new TablesDirectory(directory), config, null);
     }
 
     /// Opens the tables of a node, after [StoredState#read].
     ///
-    /// @param damage that was confirmed, or null. Unless it allows serving, the result is a
-    ///               [placeholder][#damageAtStart]
-    public static RocksStorage open(Path folder, RocksConfig config, @Nullable TableDamage damage) {
-        if (damage != null && !damage.allowsServing())
-            return open(TablesFolder.damaged(folder), config, damage);
-        var storage = open(new TablesFolder(folder), config, damage);
+    /// @param corruption that was confirmed, or null. Unless it allows serving, the result is a
+    ///               [placeholder][#corruptionAtStart]
+    public static RocksStorage open(Path directory, RocksConfig config,
+            @Nullable TableCorruption corruption) {
+        if (corruption != null && !corruption.allowsServing())
+            return open(TablesDirectory.corrupt(directory), config, corruption);
+        var storage = open(new TablesDirectory(directory), config, corruption);
         try {
-            if (damage == null) DamageNote.delete(storage.currentState());
+            if (corruption == null) CorruptionNote.delete(storage.currentState());
             return storage;
         } catch (StorageException refused) {
             storage.close();
@@ -103,22 +104,22 @@ public final class RocksStorage implements Storage {
         }
     }
 
-    private static RocksStorage open(TablesFolder tables, RocksConfig config,
-            @Nullable TableDamage damage) {
+    private static RocksStorage open(TablesDirectory tables, RocksConfig config,
+            @Nullable TableCorruption corruption) {
         try {
             NativeLibrary.load(tables.path());
-            return new RocksStorage(tables, config, new Tuning(config), damage);
+            return new RocksStorage(tables, config, new Tuning(config), corruption);
         } catch (StorageException refused) {
             tables.close();
             throw refused;
         }
     }
 
-    private RocksStorage(TablesFolder folder, RocksConfig config, Tuning tuning,
-            @Nullable TableDamage damage) {
-        this.damageAtStart = damage;
-        this.hasBadBlock = damage != null && damage.allowsServing();
-        this.folder = folder;
+    private RocksStorage(TablesDirectory directory, RocksConfig config, Tuning tuning,
+            @Nullable TableCorruption corruption) {
+        this.corruptionAtStart = corruption;
+        this.hasBadBlock = corruption != null && corruption.allowsServing();
+        this.directory = directory;
         this.config = config;
         this.tuning = tuning;
         this.slowDiskDetector = new SlowDiskDetector(config.slowReadThreshold());
@@ -128,20 +129,20 @@ public final class RocksStorage implements Storage {
         this.replacement = new DatabaseReplacement(this, drain);
         this.references = new References(() -> {
             tuning.close();
-            folder.close();
+            directory.close();
         });
         Database opened = null;
         try {
-            if (damage == null || damage.allowsServing()) {
-                folder.removeLeftovers();
+            if (corruption == null || corruption.allowsServing()) {
+                directory.removeLeftovers();
             } else {
-                damagedStates.addAll(folder.removeUnfinished());
-                damagedBytes = damagedStates.stream().mapToLong(folder::bytesOf).sum();
-                placeholderNumber = withReserve(folder::createUnfinished);
+                corruptStates.addAll(directory.removeUnfinished());
+                corruptBytes = corruptStates.stream().mapToLong(directory::bytesOf).sum();
+                placeholderNumber = withReserve(directory::createUnfinished);
             }
             opened = withReserve(this::openActive);
             this.database = opened;
-            folder.reserve();
+            directory.reserve();
         } catch (StorageException refused) {
             if (opened != null) opened.references.release();
             tuning.close();
@@ -156,15 +157,15 @@ public final class RocksStorage implements Storage {
         try {
             return step.get();
         } catch (StorageFullException full) {
-            if (!folder.releaseReserve()) throw full;
+            if (!directory.releaseReserve()) throw full;
             return step.get();
         }
     }
 
     private Database openActive() {
         if (placeholderNumber != 0) return open(placeholderNumber, true);
-        long active = folder.active();
-        return active == 0 ? open(folder.nextNumber(), true) : open(active, false);
+        long active = directory.active();
+        return active == 0 ? open(directory.nextNumber(), true) : open(active, false);
     }
 
     /// @param fresh whether to create the database; otherwise it must exist
@@ -172,7 +173,8 @@ public final class RocksStorage implements Storage {
         references.acquire("the storage");
         try {
             return new Database(
-                    new Database.Place(number, folder.state(number), fresh, hasBadBlock && !fresh),
+                    new Database.Place(number, directory.state(number), fresh,
+                            hasBadBlock && !fresh),
                     config, tuning.options(), drain, slowDiskDetector, log, references::release);
         } catch (StorageException failed) {
             references.release();
@@ -189,8 +191,8 @@ public final class RocksStorage implements Storage {
         return database;
     }
 
-    TablesFolder folder() {
-        return folder;
+    TablesDirectory directory() {
+        return directory;
     }
 
     @Override
@@ -314,15 +316,15 @@ public final class RocksStorage implements Storage {
     }
 
     @Override
-    public @Nullable TableDamage damageAtStart() {
-        return damageAtStart;
+    public @Nullable TableCorruption corruptionAtStart() {
+        return corruptionAtStart;
     }
 
     @Override
-    public boolean hasDamagePassed() {
-        var file = damageAtStart == null
+    public boolean hasCorruptionPassed() {
+        var file = corruptionAtStart == null
                 ? null
-                : RocksFailures.unreadFileIn(damageAtStart.reason());
+                : RocksFailures.unreadFileIn(corruptionAtStart.reason());
         if (file == null) return false;
         try (var in = Files.newInputStream(file)) {
             in.transferTo(OutputStream.nullOutputStream());
@@ -339,8 +341,8 @@ public final class RocksStorage implements Storage {
     }
 
     @Override
-    public void noteDamage(TableDamage damage) {
-        DamageNote.write(currentState(), damage);
+    public void noteCorruption(TableCorruption corruption) {
+        CorruptionNote.write(currentState(), corruption);
     }
 
     @Override
@@ -348,14 +350,14 @@ public final class RocksStorage implements Storage {
         var verified = database;
         verified.references.acquire("the storage");
         try {
-            return new FileVerifier(folder, verified, config, pause).run();
+            return new FileVerifier(directory, verified, config, pause).run();
         } finally {
             verified.references.release();
         }
     }
 
     private Path currentState() {
-        return folder.state(database.number());
+        return directory.state(database.number());
     }
 
     @Override
@@ -424,8 +426,8 @@ public final class RocksStorage implements Storage {
     public TableSpace space() {
         requireOpen();
         long fileBytes = database.fileBytes();
-        return new TableSpace(fileBytes + database.unflushedBytes(), fileBytes + damagedBytes,
-                folder.path().toFile().getUsableSpace());
+        return new TableSpace(fileBytes + database.unflushedBytes(), fileBytes + corruptBytes,
+                directory.path().toFile().getUsableSpace());
     }
 
     @Override
@@ -433,7 +435,7 @@ public final class RocksStorage implements Storage {
         try {
             return withReserve(() -> newRestore().asPlaceholder());
         } catch (StorageFullException full) {
-            folder.reserve();
+            directory.reserve();
             throw full;
         }
     }
@@ -444,9 +446,9 @@ public final class RocksStorage implements Storage {
         if (database.number() != placeholderNumber)
             throw new IllegalStateException("this is no placeholder");
         durable = 0;
-        folder.deactivate();
+        directory.deactivate();
         removeReplaced();
-        folder.markDropped();
+        directory.markDropped();
         return closing.isEmpty();
     }
 
@@ -493,11 +495,11 @@ public final class RocksStorage implements Storage {
         try {
             flushed.drain();
             long applied = flushed.writtenMetadata().appliedIndex();
-            boolean activate = folder.active() != flushed.number();
+            boolean activate = directory.active() != flushed.number();
             if (activate || durable != applied) flushed.flush();
-            if (activate || folder.isActiveCorrupt()) folder.activate(flushed.number());
+            if (activate || directory.isActiveCorrupt()) directory.activate(flushed.number());
             durable = applied;
-            folder.reserve();
+            directory.reserve();
         } finally {
             flushed.references.release();
         }
@@ -513,18 +515,18 @@ public final class RocksStorage implements Storage {
 
     /// Deletes replaced states, as soon as another one is active and their last view is closed.
     private void removeReplaced() {
-        while (!damagedStates.isEmpty())
-            folder.remove(damagedStates.removeLast());
-        damagedBytes = 0;
+        while (!corruptStates.isEmpty())
+            directory.remove(corruptStates.removeLast());
+        corruptBytes = 0;
         for (var replaced = retired.peek(); replaced != null
-                && replaced.number() != folder.active(); replaced = retired.peek()) {
+                && replaced.number() != directory.active(); replaced = retired.peek()) {
             if (!retired.remove(replaced)) return; // closed in the meantime
             closing.add(replaced);
             replaced.references.release();
         }
         closing.removeIf(replaced -> {
             boolean gone = replaced.references.areReleased();
-            if (gone) folder.remove(replaced.number());
+            if (gone) directory.remove(replaced.number());
             return gone;
         });
     }
@@ -537,8 +539,8 @@ public final class RocksStorage implements Storage {
     private RocksRestore newRestore() {
         requireOpen();
         references.acquire("the storage");
-        long number = folder.nextNumber();
-        return new RocksRestore(this, number, folder.state(number), tuning.options());
+        long number = directory.nextNumber();
+        return new RocksRestore(this, number, directory.state(number), tuning.options());
     }
 
     @Override

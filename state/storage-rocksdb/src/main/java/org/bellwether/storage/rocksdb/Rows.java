@@ -9,7 +9,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.storage.CommitMetadata;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 
 /// The format of the rows in RocksDB; see `docs/formats.md`.
@@ -54,7 +54,7 @@ final class Rows {
     }
 
     static Bytes key(byte[] row) {
-        if (!isKey(row)) throw new StorageDamagedException("a row that is not a key");
+        if (!isKey(row)) throw new CorruptStorageException("a row that is not a key");
         var key = new byte[row.length - 1];
         System.arraycopy(row, 1, key, 0, key.length);
         return Bytes.wrap(key);
@@ -85,7 +85,7 @@ final class Rows {
 
     static ExpiryRow expiry(byte[] row) {
         if (row.length < 9 || row[0] != EXPIRY)
-            throw new StorageDamagedException("a row that is not an expiry time");
+            throw new CorruptStorageException("a row that is not an expiry time");
         return new ExpiryRow(ByteBuffer.wrap(row).getLong(1),
                 Bytes.wrap(Arrays.copyOfRange(row, 9, row.length)));
     }
@@ -129,10 +129,10 @@ final class Rows {
             var value = new byte[from.remaining()];
             from.get(value);
             return new Versioned(Bytes.wrap(value), created, modified, version, end);
-        } catch (BufferUnderflowException | IllegalArgumentException damaged) {
-            throw new StorageDamagedException(
+        } catch (BufferUnderflowException | IllegalArgumentException corrupt) {
+            throw new CorruptStorageException(
                     "a value's row of " + (behind - at) + " bytes is corrupt",
-                    damaged);
+                    corrupt);
         }
     }
 
@@ -147,14 +147,14 @@ final class Rows {
             var metadata = CommitMetadata.read(in.i64(), in);
             in.end("the metadata");
             return metadata;
-        } catch (IllegalArgumentException damaged) {
-            throw new StorageDamagedException("the metadata is corrupt", damaged);
+        } catch (IllegalArgumentException corrupt) {
+            throw new CorruptStorageException("the metadata is corrupt", corrupt);
         }
     }
 
     private static ByteBuffer versioned(byte[] bytes, int at, int behind, byte version,
             String what) {
-        if (at == behind) throw new StorageDamagedException("an empty row for a " + what);
+        if (at == behind) throw new CorruptStorageException("an empty row for a " + what);
         if (bytes[at] != version) {
             throw new StorageException("a " + what + " of version " + bytes[at]
                     + " in the stored data; this binary reads version " + version);

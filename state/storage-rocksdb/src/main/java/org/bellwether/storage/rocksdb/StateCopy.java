@@ -5,7 +5,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.storage.StorageFullException;
 
 /// Copies tables that are not in use. RocksDB never changes its sorted files, so the copy uses hard links to them and
@@ -18,14 +18,14 @@ public final class StateCopy {
 
     private StateCopy() {}
 
-    /// Copies the tables. The copied state gets a number that is unused in the original folder. To replace the
+    /// Copies the tables. The copied state gets a number that is unused in the original directory. To replace the
     /// original, first move the state there, and then its file `active`.
     ///
-    /// @param to an empty folder
+    /// @param to an empty directory
     /// @throws StorageFullException if the file system has no hard links and no space for a second copy
-    /// @throws StorageException     if the tables are in use or damaged, or cannot be copied
+    /// @throws StorageException     if the tables are in use or corrupt, or cannot be copied
     public static void make(Path tables, Path to) {
-        try (var from = new TablesFolder(tables); var copy = new TablesFolder(to)) {
+        try (var from = new TablesDirectory(tables); var copy = new TablesDirectory(to)) {
             NativeLibrary.loadSparing(from.path());
             long number = from.nextNumber();
             if (from.active() == 0) {
@@ -43,7 +43,7 @@ public final class StateCopy {
     /// Like [#make], for a copy that is only needed while the original stays unchanged. It may be on
     /// another file system, because it has symbolic links.
     public static void borrow(Path tables, Path to) {
-        try (var from = new TablesFolder(tables); var copy = new TablesFolder(to)) {
+        try (var from = new TablesDirectory(tables); var copy = new TablesDirectory(to)) {
             if (from.active() == 0) return;
             var state = Files.createDirectory(copy.state(from.active()));
             for (var file : filesOf(from.state(from.active()))) {
@@ -77,7 +77,7 @@ public final class StateCopy {
         }
     }
 
-    /// Copies the files of one state, which nothing may change meanwhile, into a new folder.
+    /// Copies the files of one state, which nothing may change meanwhile, into a new directory.
     static void copy(Path state, Path to) throws IOException {
         Files.createDirectory(to);
         var files = filesOf(state);
@@ -92,7 +92,7 @@ public final class StateCopy {
             }
             Files.copy(file, target);
         }
-        Folders.sync(to);
+        Directories.sync(to);
     }
 
     /// @return false if the file system has no hard links

@@ -128,7 +128,7 @@ final class Tuning implements AutoCloseable {
                 .setTableFormatConfig(files().setPinL0FilterAndIndexBlocksInCache(false));
     }
 
-    /// After the disk was full, RocksDB's `SstFileManager` checks every 5 s for free space. It looks only at the folder
+    /// After the disk was full, RocksDB's `SstFileManager` checks every 5 s for free space. It looks only at the directory
     /// of the first database that used it, so each database needs its own: a replaced one is deleted. The options keep
     /// the native object.
     private static void detectFreeSpace(Options options) {

@@ -23,10 +23,10 @@ class AbsentKeysTest {
     private static final long SEED = Long.getLong("bellwether.seed", 1);
 
     @Test
-    void noStoredKeyIsTakenForAbsent(@TempDir Path folder) {
+    void noStoredKeyIsTakenForAbsent(@TempDir Path directory) {
         var random = new SplittableRandom(SEED);
         var known = new HashMap<Bytes, Versioned>();
-        try (var storage = RocksStorage.open(folder,
+        try (var storage = RocksStorage.open(directory,
                 KilledWriter.small().withRowBytes(256 << 10))) {
             for (int turn = 1; turn <= 1_000; turn++) {
                 boolean replaces = turn % 400 == 0;
@@ -56,11 +56,11 @@ class AbsentKeysTest {
 
     @Test
     @Timeout(60)
-    void filterFindsMostAbsentKeys(@TempDir Path folder) {
+    void filterFindsMostAbsentKeys(@TempDir Path directory) {
         var row = new Versioned(Bytes.EMPTY, Revision.NONE, new Revision(1), 1);
         var rows = IntStream.range(0, 1_000).boxed()
                 .collect(Collectors.toMap(AbsentKeysTest::key, _ -> row));
-        try (var storage = RocksStorage.open(folder, KilledWriter.small());
+        try (var storage = RocksStorage.open(directory, KilledWriter.small());
                 var absent = new AbsentKeys(1 << 20)) {
             storage.commit(rows.keySet().stream().map(key -> new Change(key, null, row)).toList(),
                     TestCommits.of(1, new Revision(1), rows));

@@ -39,13 +39,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FileVerifierTest {
 
     @TempDir(factory = OnDisk.class)
-    Path folder;
+    Path directory;
 
     private RocksStorage storage;
 
     @BeforeEach
     void fill() {
-        storage = RocksStorage.open(folder, KilledWriter.small());
+        storage = RocksStorage.open(directory, KilledWriter.small());
         commit(1, 500, 100);
     }
 
@@ -71,7 +71,7 @@ class FileVerifierTest {
     }
 
     private Path largest(String part) throws IOException {
-        try (var files = Files.walk(folder)) {
+        try (var files = Files.walk(directory)) {
             return files.filter(file -> file.getFileName().toString().contains(part))
                     .max(Comparator.comparingLong(file -> file.toFile().length())).orElseThrow();
         }

@@ -24,12 +24,12 @@ class KillTest {
 
     @Test
     void killedWriterLeavesAnEarlierState() throws Exception {
-        var folder = temp.resolve("tables");
+        var directory = temp.resolve("tables");
         var random = new SplittableRandom(1);
         long last = 0;
         for (int life = 0; life < LIVES; life++) {
             long durable = last;
-            try (var child = new ChildJvm(List.of(), KilledWriter.class, folder.toString())) {
+            try (var child = new ChildJvm(List.of(), KilledWriter.class, directory.toString())) {
                 for (int lines = 2 + random.nextInt(30); lines > 0; lines--) {
                     var line = child.line();
                     assertNotNull(line, "the child has ended by itself");
@@ -44,7 +44,7 @@ class KillTest {
                     }
                 }
             }
-            try (var storage = RocksStorage.open(folder, KilledWriter.small())) {
+            try (var storage = RocksStorage.open(directory, KilledWriter.small())) {
                 last = storage.appliedIndex();
                 assertTrue(last >= durable, "found " + last + ", was told " + durable);
                 assertEquals(last, storage.durableIndex());
@@ -52,7 +52,7 @@ class KillTest {
                 assertEquals(replay.model, BatchReplay.contents(storage));
                 assertEquals(replay.model.size(), storage.metadata().keys());
                 assertEquals(new Revision(last), storage.revision());
-                assertEquals(1, FolderTest.states(folder).size(), "leftovers are removed");
+                assertEquals(1, DirectoryTest.states(directory).size(), "leftovers are removed");
             }
         }
         assertTrue(last > 0);

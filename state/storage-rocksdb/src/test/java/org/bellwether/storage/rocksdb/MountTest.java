@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,7 +88,7 @@ class MountTest {
     }
 
     @Test
-    void temporaryFolderMayForbidExecution() throws IOException {
+    void temporaryDirectoryMayForbidExecution() throws IOException {
         var noexec = run("size=64m,noexec", "open");
         assertTrue(noexec.contains("good\n"),
                 () -> "the tables cannot have the library, the temporary folder can: " + noexec);
@@ -101,7 +101,7 @@ class MountTest {
                 assertTrue(output.contains("good\n"), output);
             }
         } finally {
-            Folders.delete(tables);
+            Directories.delete(tables);
         }
     }
 

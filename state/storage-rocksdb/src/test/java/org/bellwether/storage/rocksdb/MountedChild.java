@@ -52,11 +52,11 @@ final class MountedChild {
 
     /// Writes until the disk is full. Then reads must still work, and everything else when there is space again.
     private static void fillTheDisk(Path mount, boolean restored) throws Exception {
-        var folder = mount.resolve("tables");
+        var directory = mount.resolve("tables");
         var ballast = mount.resolve("ballast");
         Files.write(ballast, new byte[BALLAST_BYTES]);
         var replay = new BatchReplay(4_000);
-        try (var storage = RocksStorage.open(folder, KilledWriter.small())) {
+        try (var storage = RocksStorage.open(directory, KilledWriter.small())) {
             replay.commitNext(storage);
             BatchReplay.flush(storage);
             if (restored) replaceByCopy(storage);
@@ -85,22 +85,22 @@ final class MountedChild {
                 replay.commitNext(storage);
             check(BatchReplay.flush(storage) == replay.applied(), "flushed again");
         }
-        try (var storage = RocksStorage.open(folder, KilledWriter.small())) {
+        try (var storage = RocksStorage.open(directory, KilledWriter.small())) {
             check(storage.appliedIndex() == replay.applied(), "all is there");
             check(replay.model.equals(BatchReplay.contents(storage)), "and right");
         }
     }
 
     private static void openOnFullDisk(Path mount) throws Exception {
-        var folder = mount.resolve("tables");
+        var directory = mount.resolve("tables");
         var replay = new BatchReplay(4_000);
-        try (var storage = RocksStorage.open(folder, KilledWriter.small())) {
+        try (var storage = RocksStorage.open(directory, KilledWriter.small())) {
             for (int i = 0; i < 100; i++)
                 replay.commitNext(storage);
             BatchReplay.flush(storage);
         }
         fillUp(mount);
-        try (var storage = RocksStorage.open(folder, KilledWriter.small())) {
+        try (var storage = RocksStorage.open(directory, KilledWriter.small())) {
             check(replay.model.equals(BatchReplay.contents(storage)), "reads work");
         }
     }

@@ -20,10 +20,10 @@ import java.util.concurrent.TimeoutException;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
-import org.bellwether.disk.Folders;
+import org.bellwether.disk.Directories;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage.Change;
-import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.TestCommits;
 import org.bellwether.testing.Await;
@@ -129,8 +129,8 @@ class OverloadTest {
     void nextCallReportsABackgroundError() throws Exception {
         try (var storage = open()) {
             TestCommits.commit(storage, put(1, 10), 1, new Revision(1));
-            Folders.delete(temp.resolve("tables")
-                    .resolve(FolderTest.states(temp.resolve("tables")).getFirst()));
+            Directories.delete(temp.resolve("tables")
+                    .resolve(DirectoryTest.states(temp.resolve("tables")).getFirst()));
             // Enough for an automatic flush, whose error is not returned by any call.
             Await.eagerly("the failure", () -> {
                 try {
@@ -145,7 +145,7 @@ class OverloadTest {
             for (Executable call : List.<Executable>of(() -> storage.get(Bytes.utf8("k1")),
                     () -> BatchReplay.flush(storage), storage::isCongested)) {
                 var told = assertThrows(StorageException.class, call);
-                assertFalse(told instanceof StorageDamagedException, told::toString);
+                assertFalse(told instanceof CorruptStorageException, told::toString);
             }
         }
     }

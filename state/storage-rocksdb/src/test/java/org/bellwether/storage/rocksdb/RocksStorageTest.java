@@ -39,8 +39,8 @@ class RocksStorageTest extends DiskStorageContract {
 
     @Override
     protected Path files() {
-        try (var folders = Files.list(temp.resolve("tables"))) {
-            return folders.filter(Files::isDirectory).findFirst().orElseThrow();
+        try (var directories = Files.list(temp.resolve("tables"))) {
+            return directories.filter(Files::isDirectory).findFirst().orElseThrow();
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);
         }

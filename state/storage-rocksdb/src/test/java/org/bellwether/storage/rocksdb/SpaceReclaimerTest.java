@@ -17,7 +17,7 @@ class SpaceReclaimerTest {
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
-    Path folder;
+    Path directory;
 
     private static StoredJobs fill(RocksStorage storage) {
         var jobs = new StoredJobs(storage);
@@ -29,7 +29,7 @@ class SpaceReclaimerTest {
 
     @Test
     void deletedRowsLeaveTheDisk_andTheOthersStay() {
-        try (var storage = RocksStorage.open(folder, StoredJobs.CONFIG)) {
+        try (var storage = RocksStorage.open(directory, StoredJobs.CONFIG)) {
             var jobs = fill(storage);
             for (int i = 0; i < JOBS; i++)
                 if (i % 10 != 0) jobs.delete(i);
@@ -41,7 +41,7 @@ class SpaceReclaimerTest {
 
     @Test
     void passWaitsForTheEndOfADrain() {
-        try (var storage = RocksStorage.open(folder, StoredJobs.CONFIG)) {
+        try (var storage = RocksStorage.open(directory, StoredJobs.CONFIG)) {
             var jobs = fill(storage);
             var reclaimer = storage.database().reclaimer;
             long now = System.nanoTime();
@@ -58,7 +58,7 @@ class SpaceReclaimerTest {
     @Test
     @Tag("long")
     void replacedTablesLeaveTheDisk() {
-        try (var storage = RocksStorage.open(folder, StoredJobs.CONFIG)) {
+        try (var storage = RocksStorage.open(directory, StoredJobs.CONFIG)) {
             var jobs = fill(storage);
             storage.replace(List.of(),
                     storage.metadata().withAppliedIndex(storage.appliedIndex() + 1));
@@ -69,7 +69,7 @@ class SpaceReclaimerTest {
     @Test
     @Tag("long")
     void rowsThatAViewHasKeptLeaveTheDiskAfterIt() {
-        try (var storage = RocksStorage.open(folder, StoredJobs.CONFIG)) {
+        try (var storage = RocksStorage.open(directory, StoredJobs.CONFIG)) {
             var jobs = fill(storage);
             try (var _ = storage.view()) {
                 for (int i = 0; i < JOBS; i++)

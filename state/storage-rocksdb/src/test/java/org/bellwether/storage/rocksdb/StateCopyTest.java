@@ -23,23 +23,23 @@ class StateCopyTest {
     private static final Bytes OTHER = Bytes.utf8("other");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path tables;
     private Path copy;
 
     @BeforeEach
     void writeTables() throws IOException {
-        tables = folder.resolve("tables");
-        copy = Files.createDirectory(folder.resolve("copy"));
+        tables = directory.resolve("tables");
+        copy = Files.createDirectory(directory.resolve("copy"));
         try (var storage = open(tables)) {
             put(storage, KEY, 7);
             flush(storage);
         }
     }
 
-    private static Storage open(Path folder) {
-        return RocksStorage.open(folder, RocksConfig.DEFAULT.withoutCompaction());
+    private static Storage open(Path directory) {
+        return RocksStorage.open(directory, RocksConfig.DEFAULT.withoutCompaction());
     }
 
     private static void put(Storage storage, Bytes key, long applied) {
@@ -55,8 +55,8 @@ class StateCopyTest {
         }
     }
 
-    private static List<Path> sortedFiles(Path folder) throws IOException {
-        try (var all = Files.walk(folder)) {
+    private static List<Path> sortedFiles(Path directory) throws IOException {
+        try (var all = Files.walk(directory)) {
             return all.filter(file -> file.toString().endsWith(".sst")).toList();
         }
     }
@@ -97,7 +97,7 @@ class StateCopyTest {
 
     @Test
     void tablesWithoutAFlushAreNotCopied() throws IOException {
-        var empty = folder.resolve("empty");
+        var empty = directory.resolve("empty");
         open(empty).close();
         StateCopy.make(empty, copy);
         assertEquals(List.of(), sortedFiles(copy));

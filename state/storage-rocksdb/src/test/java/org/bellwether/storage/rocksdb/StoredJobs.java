@@ -55,10 +55,10 @@ final class StoredJobs {
 
     /// Waits until the files are not much larger than this number of jobs.
     void awaitFilesOf(int jobs) {
-        var folder = storage.folder().state(storage.database().number()).toFile();
+        var directory = storage.directory().state(storage.database().number()).toFile();
         await("smaller files", () -> {
             long bytes = 0;
-            for (var file : folder.listFiles((_, name) -> name.endsWith(".sst")))
+            for (var file : directory.listFiles((_, name) -> name.endsWith(".sst")))
                 bytes += file.length();
             return bytes < 1.2 * JOB_BYTES * jobs + CONFIG.memtableBytes() / 2.0;
         });

@@ -21,10 +21,10 @@ class UnsyncedCommitsTest {
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
-    Path folder;
+    Path directory;
 
     private RocksStorage open(RocksConfig config) {
-        var storage = RocksStorage.open(folder, config);
+        var storage = RocksStorage.open(directory, config);
         storage.logSynced(0);
         return storage;
     }
@@ -81,7 +81,7 @@ class UnsyncedCommitsTest {
 
     @Test
     void spaceIsReclaimedAfterTheDeletesAreSynced() {
-        try (var storage = RocksStorage.open(folder, StoredJobs.CONFIG)) {
+        try (var storage = RocksStorage.open(directory, StoredJobs.CONFIG)) {
             var jobs = new StoredJobs(storage);
             for (int i = 0; i < 200; i++)
                 jobs.add(i);
