@@ -14,21 +14,16 @@ public interface ChangeFeed {
     /// Removes a follower. If it was not added before, nothing happens.
     void unfollow(Follower follower);
 
-    /// Returns how many keys this node has removed since its start because they had expired. Feeds that
-    /// were written before this method return 0.
-    default long expiredKeys() {
-        return 0;
-    }
+    /// Returns how many keys this node has removed since its start because they had expired.
+    long expiredKeys();
 
     /// Whether this node may have reported the current change before: it applies entries again after
     /// a restart or a repair. Valid only within the methods of a [Follower].
-    default boolean isReplaying() {
-        return false;
-    }
+    boolean isReplaying();
 
     /// Tells the listener the cluster's settings now, and whenever they change: before the changes of
     /// the next log entry are collected. It may add and remove followers.
-    default void followSettings(Consumer<? super Settings> listener) {}
+    void followSettings(Consumer<? super Settings> listener);
 
     /// Receives changes. It must not write to the store from these methods. If one of them throws, the node stops.
     interface Follower {

@@ -1,8 +1,5 @@
 package org.bellwether.simulation;
 
-import org.bellwether.machine.Payload;
-import org.bellwether.raft.Entry;
-import org.bellwether.raft.Message;
 import static org.bellwether.simulation.ScriptedCluster.KEY;
 
 import java.util.concurrent.CompletableFuture;
@@ -12,15 +9,14 @@ import org.bellwether.api.Placement;
 import org.bellwether.api.Placement.Duty;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.Scenario.Option;
-import org.bellwether.simulation.world.FaultCounts;
 import org.bellwether.transport.PeerMessage;
 
 /// Scenarios that follow a restart with another binary or other options.
 final class RolloutScenarios {
-    /// The leader of a cluster with version 4 fails while its marker for the floor is on its way.
+    /// The leader of a cluster with version 4 fails before the others have applied its marker for the floor.
     static final Scenario FAILOVER_BELOW_FLOOR = Scenario
             .of("failover below the floor", RolloutScenarios::failBelowFloor)
-            .withClients(ClientKind.FAILOVER).with(Option.VERSION_4);
+            .withClients(ClientKind.FAILOVER).with(Option.VERSION_4).with(Option.LATE_CLIENTS);
     /// A preferred node's requests to lead time out in its own queue, behind the writes of clients.
     static final Scenario BUSY_PREFERRED_NODE = Scenario.of("busy preferred node",
             RolloutScenarios::congestPreferredNode);
@@ -34,25 +30,12 @@ final class RolloutScenarios {
     private RolloutScenarios() {}
 
     private static void failBelowFloor(ScriptedCluster cluster) {
-        var first = new CompletableFuture<Integer>();
-        cluster.network.intercept((from, _, message) -> {
-            if (first.isDone()
-                    || !(message instanceof PeerMessage.Consensus(Message.Append append)))
-                return message;
-            for (var entry : append.entries()) {
-                if (entry.kind() != Entry.Kind.COMMANDS) continue;
-                if (Payload.isUpgrade(entry.payload()))
-                    first.complete(from);
-                else if (!Payload.isMarker(entry.payload()))
-                    cluster.world.violated("a write precedes the marker");
-            }
-            return message;
-        });
-        cluster.await("the marker is sent", first::isDone);
-        cluster.stop(first.join());
-        cluster.await(FaultCounts.Kind.WRITES_APPLIED);
-        cluster.expect("the version is the floor",
-                cluster.node(cluster.awaitLeader()).rulesVersion() == RulesVersion.FLOOR);
+        int first = cluster.awaitLeader();
+        var survivor = cluster.node(cluster.after(first));
+        cluster.expect("the version is not raised yet", survivor.rulesVersion() == RulesVersion.V4);
+        cluster.stop(first);
+        cluster.await("another node serves", survivor::servesClients);
+        cluster.expect("the version is the floor", survivor.rulesVersion() == RulesVersion.FLOOR);
     }
 
     private static void congestPreferredNode(ScriptedCluster cluster) {

@@ -260,7 +260,7 @@ final class StartSimulation {
             after(chance.between(1, 300) * World.MILLI, task);
         }
 
-        DirectoryCluster directory() {
+        DirectoryCluster storedCluster() {
             var node = Objects.requireNonNull(disk.node);
             var peers = cluster().members.stream().filter(member -> !member.equals(node)).toList();
             return new DirectoryCluster(cluster().id, disk.hasCreated && peers.isEmpty(),
@@ -271,7 +271,8 @@ final class StartSimulation {
             if (disk.content == Content.EMPTY) return new Directory.Empty();
             var id = Objects.requireNonNull(disk.node).id();
             return switch (disk.content) {
-                case INTACT -> new Directory.Intact(directory(), isNew, Directory.Listing.A_MEMBER);
+                case INTACT ->
+                    new Directory.Intact(storedCluster(), isNew, Directory.Listing.A_MEMBER);
                 case REMOVED -> new Directory.Removed(id, cluster().id, "removed");
                 default -> new Directory.Corrupt(new CorruptDirectory(options.dir(), "corrupt"),
                         cluster().id, disk.content == Content.CORRUPT ? id : null,
@@ -331,7 +332,8 @@ final class StartSimulation {
         void onClaim(Claim claim) {
             if (isListening) heard = claim;
             if (isRunning && bug != StartBug.YOUNG_CLUSTER_GOES_ON
-                    && StartDecision.yieldsTo(claim, directory(), options.name(), nowMillis())) {
+                    && StartDecision.yieldsTo(claim, storedCluster(), options.name(),
+                            nowMillis())) {
                 disk.noted = claim;
                 restart();
             }
@@ -408,7 +410,7 @@ final class StartSimulation {
         void checkAtEnd() {
             for (var other : hosts) {
                 if (!other.isRunning || other.cluster().memberAt(this).isEmpty()) continue;
-                if (isRunning && cluster() != other.cluster() && directory().isAlone())
+                if (isRunning && cluster() != other.cluster() && storedCluster().isAlone())
                     world.violated("a second cluster serves beside the first");
                 boolean hasSecret = options.proof() != Proof.MISSING;
                 boolean knowsMember = options.mode() == Mode.NEW

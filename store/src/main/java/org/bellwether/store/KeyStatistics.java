@@ -53,10 +53,8 @@ public interface KeyStatistics {
     void stopObserving(Observer observer);
 
     /// Counts a use of a key for eviction, without reading it.
-    default void touch(int database, Bytes key) {}
+    void touch(int database, Bytes key);
 
     /// Runs a task. The reads that it starts are no uses of their keys for eviction.
-    default void withoutTouch(Runnable reads) {
-        reads.run();
-    }
+    void withoutTouch(Runnable reads);
 }

@@ -34,16 +34,12 @@ public interface Messages {
 
     /// Lets the messages that this node publishes from now on follow those of the scripts that it
     /// has answered so far, which travel in the log.
-    default void publishAfterLog() {}
+    void publishAfterLog();
 
     /// Whether other nodes may have delivered [logged][Listener#logged] messages a while ago that
     /// this node has not: after its start, during a failover, or when it lags.
-    default boolean isBehindLog() {
-        return false;
-    }
+    boolean isBehindLog();
 
     /// Returns the links for notices to the other nodes.
-    default NodeLinks links() {
-        return NodeLinks.NONE;
-    }
+    NodeLinks links();
 }

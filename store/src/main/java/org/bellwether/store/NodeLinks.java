@@ -12,27 +12,6 @@ public interface NodeLinks {
     /// The longest notice.
     int NOTICE_BYTES_MAX = 8 * 1024 * 1024;
 
-    /// For a store without other nodes.
-    NodeLinks NONE = new NodeLinks() {
-        @Override
-        public List<NodeId> peers() {
-            return List.of();
-        }
-
-        @Override
-        public boolean send(NodeId to, byte[] notice) {
-            return false;
-        }
-
-        @Override
-        public void listen(BiConsumer<NodeId, byte[]> listener) {}
-
-        @Override
-        public int nodeNumber() {
-            return 0;
-        }
-    };
-
     /// Returns the other members to which a link is open.
     List<NodeId> peers();
 

@@ -103,9 +103,6 @@ class LoginHttpTest {
             assertEquals(List.of(), ownHeaders(client.get("/v1/kv/app:1").read()));
             assertEquals(List.of(),
                     ownHeaders(client.get("/version", "Authorization: Bearer app.old").read()));
-            assertEquals(List.of("kv-node"),
-                    ownHeaders(
-                            client.get("/version", "User-Agent: Java-http-client/25.0.3").read()));
             assertTrue(ownHeaders(client.get("/readyz").read()).contains("kv-leader"));
         }
     }

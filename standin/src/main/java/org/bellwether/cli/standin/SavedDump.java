@@ -1,6 +1,5 @@
 package org.bellwether.cli.standin;
 
-import org.openjdk.jmh.annotations.State;
 import org.jspecify.annotations.Nullable;
 import org.bellwether.api.ClusterId;
 import java.util.function.Predicate;

@@ -147,10 +147,6 @@ public final class CommandExecutor implements RunningWrite {
         return reader.answer(0, read);
     }
 
-    private boolean isReplayOfVersion4() {
-        return version < RulesVersion.V5;
-    }
-
     boolean isLimitedByMaxmemory(Command.DefinedCall call) {
         return calls.definitionOf(call.storeCall()).isLimitedByMaxmemory();
     }
@@ -162,7 +158,7 @@ public final class CommandExecutor implements RunningWrite {
 
     public Outcome upload(Upload upload) {
         return switch (upload) {
-            case Upload.Piece piece when piece.onlyRemoves() && !isReplayOfVersion4() -> {
+            case Upload.Piece piece when piece.onlyRemoves() && version >= RulesVersion.V6 -> {
                 keys.apply(new Mutation.DropUpload(piece.id()));
                 yield reader.applied(Result.Done.DONE);
             }
@@ -390,7 +386,7 @@ public final class CommandExecutor implements RunningWrite {
             case EditResult.Made(var patch, var result) -> applied(result, keys.apply(
                     new Mutation.Edit(new Location(database, key), kindOf(edit.how()), patch)));
             case EditResult.Unchanged(var result) ->
-                edit.how() instanceof Amendment.Append && !isReplayOfVersion4()
+                edit.how() instanceof Amendment.Append && version >= RulesVersion.V7
                         ? appendNothing(database, key, result)
                         : reader.applied(result);
             case EditResult.Refused(var why) -> new Outcome.Refused(why);
@@ -448,7 +444,7 @@ public final class CommandExecutor implements RunningWrite {
                 now.expiryOf(end))
                 && !(stays && end == Versioned.NEVER);
         boolean isWrite = end != current.expires()
-                || !isReplayOfVersion4() && !(expire.expiry() instanceof Expiry.Keep);
+                || version >= RulesVersion.V7 && !(expire.expiry() instanceof Expiry.Keep);
         boolean changed = done && isWrite
                 && keys.apply(new Mutation.Expire(new Location(database, key), end));
         return applied(expire.givesBack()

@@ -1,5 +1,8 @@
 package org.bellwether.machine;
 
+import org.bellwether.api.Expiry;
+import org.bellwether.api.StoreRequest;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import org.bellwether.api.Command;
@@ -19,6 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// only the remaining steps.
 record LoggedCommands(CommandExecutor executor) {
     Outcome perform(Command command) {
+        int version = executor.keyspace().rulesVersion();
+        if (version < RulesVersion.V4 && needsVersion4(command)) {
+            // The outcomes of such a log are part of the released rules, so this text never changes.
+            return new Outcome.Refused(new Refusal.Conflict("this needs version 4 of the cluster's"
+                    + " rules, and version " + version
+                    + " is in effect: once every node runs the new"
+                    + " program, `bell upgrade` changes that"));
+        }
         return switch (command) {
             case Command.Plain plain -> executor.perform(plain);
             case Command.Transaction transaction -> performAll(transaction);
@@ -26,6 +37,25 @@ record LoggedCommands(CommandExecutor executor) {
             default ->
                 throw new IllegalArgumentException("not a command on stored data: " + command);
         };
+    }
+
+    private static boolean needsVersion4(StoreRequest request) {
+        return switch (request) {
+            case Command.Put put -> isFar(put.expiry());
+            case Command.Expire expire -> isFar(expire.expiry());
+            case Command.Batch batch ->
+                batch.commands().stream().anyMatch(LoggedCommands::needsVersion4);
+            case Command.Transaction all ->
+                all.steps().stream().anyMatch(LoggedCommands::needsVersion4);
+            case Command.DefinedCall _, Command.InDatabase _, Upload _ -> true;
+            case Read.DefinedQuery _, Read.InDatabase _, Read.Describe _, Read.Unchanged _ -> true;
+            default -> false;
+        };
+    }
+
+    private static boolean isFar(Expiry expiry) {
+        return expiry instanceof Expiry.At(long date) && date > Limits.EXPIRY_MILLIS_MAX
+                || expiry instanceof Expiry.In(long millis) && millis > Limits.EXPIRY_MILLIS_MAX;
     }
 
     private Outcome applied(Result result) {

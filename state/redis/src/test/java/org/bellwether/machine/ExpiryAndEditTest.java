@@ -218,7 +218,8 @@ class ExpiryAndEditTest {
         assertTrue(isDone(soon, When.STAYS));
         long revision = storage.revision().number();
         assertTrue(isDone(soon, When.ALWAYS));
-        assertEquals(revision, storage.revision().number(), "it had that end already");
+        assertEquals(revision + 1, storage.revision().number(),
+                "as in Redis, the same end is a write");
         var value = MachineReads.valueIn(machine, K);
         assertEquals(new Result.Before(value),
                 result(new Expire(K, Expiry.NEVER, When.ALWAYS, true)));
@@ -302,7 +303,7 @@ class ExpiryAndEditTest {
         assertEquals("lb\0\0k", get(K));
         long revision = storage.revision().number();
         assertEquals(new Result.Amount(5), result(new Edit(K, new Append(Bytes.EMPTY))));
-        assertEquals(revision, storage.revision().number());
+        assertEquals(revision + 1, storage.revision().number(), "as in Redis, this is a write");
     }
 
     @Test
@@ -397,12 +398,12 @@ class ExpiryAndEditTest {
                 .outcomes();
         assertEquals(new Outcome.Refused(new Refusal.Arithmetic(Fault.NOT_AN_INTEGER)),
                 outcomes.get(0));
-        assertEquals(new Outcome.Applied(new Result.Amount(2), new Revision(3)), outcomes.get(2));
+        assertEquals(new Outcome.Applied(new Result.Amount(2), new Revision(2)), outcomes.get(2));
         var many = assertInstanceOf(Result.Batch.class,
                 assertInstanceOf(Outcome.Applied.class, outcomes.get(3)).result());
         assertEquals(Result.Absent.ABSENT, many.results().get(1));
-        assertEquals(new Outcome.Applied(new Result.Amount(3), new Revision(3)), outcomes.get(4));
-        assertEquals(new Revision(4), storage.revision());
+        assertEquals(new Outcome.Applied(new Result.Amount(3), new Revision(2)), outcomes.get(4));
+        assertEquals(new Revision(2), storage.revision());
         assertEquals("k", get(L));
     }
 
@@ -429,10 +430,8 @@ class ExpiryAndEditTest {
         var keys = IntStream.range(0, 100).mapToObj(_ -> K).toList();
         assertInstanceOf(Outcome.Refused.class, machine.read(new Read.GetMany(keys)));
         var gets = IntStream.range(0, 100).mapToObj(_ -> new Read.Get(K)).toList();
-        var outcomes = assertInstanceOf(Result.Steps.class,
-                result(new Transaction(List.of(), List.copyOf(gets)))).outcomes();
-        assertInstanceOf(Outcome.Applied.class, outcomes.get(4));
-        assertInstanceOf(Outcome.Refused.class, outcomes.get(5));
+        assertInstanceOf(Refusal.OverLimit.class,
+                refusal(new Transaction(List.of(), List.copyOf(gets))));
     }
 
     @Test

@@ -37,7 +37,7 @@ class VocabularyTest {
             // These are the first lines of stored files.
             "TablesOwner.java", "bellwether tables", "TablesDirectory.java", "bellwether tables",
             // This is a recorded outcome of released rules.
-            "LoggedCommands.java", "cluster's rules|new program");
+            "LoggedCommands.java", "rules, and version|bell upgrade");
 
     @Test
     void messagesUseTheWordsOfTheManual() throws IOException {

@@ -92,17 +92,18 @@ public final class SampleStore implements KeyValueStore {
             }
 
             @Override
-            public void read(Bytes from, Duration timeout, Reader reader) {
-                reader.failed("HTTP reads ranges");
-            }
-
-            @Override
             public <T> void read(RangeRead read, Duration timeout,
                     Function<Result.Range, ? extends T> render, Consumer<? super T> done,
                     Consumer<? super Outcome> failed) {
                 var items = List.of(itemOf(Bytes.utf8("a")), itemOf(Bytes.wrap(new byte[]{-1})));
                 done.accept(render.apply(
                         new Result.Range(items, List.of(), 2, KeyRange.of(Bytes.utf8("b")))));
+            }
+
+            @Override
+            public void scan(Read.ScanDatabase scan, Duration timeout,
+                    Consumer<? super Outcome> reply) {
+                throw new AssertionError("HTTP reads ranges");
             }
 
             @Override

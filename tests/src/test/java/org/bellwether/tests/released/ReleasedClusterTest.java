@@ -91,7 +91,7 @@ class ReleasedClusterTest {
     @MethodSource("releasesAndLastNodes")
     void everyPairOfKilledNodesHasAllAcknowledgedWrites(OldRelease release, int last)
             throws Exception {
-        StoredData.unzip(release, "killed", dir);
+        ReleasedFiles.unzip(release, "killed", dir);
         assertTrue(log(1).last() < log(3).last() && log(3).last() < log(2).last());
 
         startPairAndThen(last, StorageKind.MEMORY);
@@ -101,7 +101,7 @@ class ReleasedClusterTest {
     @ParameterizedTest(name = "{0}, n{1} starts last")
     @MethodSource("releasesAndLastNodes")
     void killedNodeBehindTheOtherLogsCatchesUp(OldRelease release, int last) throws Exception {
-        StoredData.unzip(release, "behind", dir);
+        ReleasedFiles.unzip(release, "behind", dir);
         assertTrue(log(1).last() < Math.min(log(2).base(), log(3).base()));
         assertTrue(log(3).last() < log(2).last());
 
@@ -135,7 +135,7 @@ class ReleasedClusterTest {
     /// The stored CA is valid for 100 years, and each node issues its certificate when it starts.
     @Test
     void secureClusterConnectsItsNodesAndKeepsItsUsers() throws Exception {
-        StoredData.unzip(OldRelease.V0_1_0, "secure", dir);
+        ReleasedFiles.unzip(OldRelease.V0_1_0, "secure", dir);
         start(NODES, StorageKind.ROCKSDB);
 
         for (int node : NODES) {

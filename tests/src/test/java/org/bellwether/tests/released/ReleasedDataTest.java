@@ -63,7 +63,7 @@ class ReleasedDataTest {
             "V0_4_0, MEMORY", "V0_5_0, ROCKSDB", "V0_5_0, MEMORY", "V0_6_0, ROCKSDB",
             "V0_6_0, MEMORY"})
     void dataDirectoryIsUpgraded(OldRelease release, StorageKind storage) throws Exception {
-        StoredData.unzip(release, storage.name().toLowerCase(Locale.ROOT), dir);
+        ReleasedFiles.unzip(release, storage.name().toLowerCase(Locale.ROOT), dir);
         hasKeptPop = release.isAtLeast(OldRelease.V0_3_0);
         startAndCheck(release, storage);
         // The second start reads what this version has written.
@@ -73,7 +73,7 @@ class ReleasedDataTest {
     @ParameterizedTest
     @EnumSource
     void backupIsRestored(OldRelease release) throws Exception {
-        StoredData.unzip(release, "backup", dir);
+        ReleasedFiles.unzip(release, "backup", dir);
         restore(dir.resolve("backup").toString());
         startAndCheck(release, StorageKind.ROCKSDB);
     }
@@ -81,7 +81,7 @@ class ReleasedDataTest {
     @ParameterizedTest
     @EnumSource(from = "V0_2_0")
     void encryptedArchiveIsRestoredWithItsLog(OldRelease release) throws Exception {
-        StoredData.unzip(release, "archive", dir);
+        ReleasedFiles.unzip(release, "archive", dir);
         restoreArchive();
         startAndCheck(release, StorageKind.ROCKSDB);
     }
@@ -91,7 +91,7 @@ class ReleasedDataTest {
     @ParameterizedTest
     @EnumSource(names = {"V0_2_0", "V0_3_0"})
     void archiveIsRestoredAcrossAVersionMarker(OldRelease release) throws Exception {
-        StoredData.unzip(release, "upgraded-archive", dir);
+        ReleasedFiles.unzip(release, "upgraded-archive", dir);
         restoreArchive();
         startAndCheck(release, StorageKind.ROCKSDB);
     }
@@ -99,7 +99,7 @@ class ReleasedDataTest {
     @Test
     @Tag("integration")
     void newSettingsOfAClusterFileWaitForTheUpgrade_andTheOthersDoNot() throws Exception {
-        StoredData.unzip(OldRelease.V0_3_0, "memory", dir);
+        ReleasedFiles.unzip(OldRelease.V0_3_0, "memory", dir);
         var file = Files.writeString(dir.resolve("cluster.conf"),
                 "[settings]\nredeliver-prefixes = jobs:");
         try (var node = BellProcess.start("serve", "--dir", dir.resolve("n1").toString(),

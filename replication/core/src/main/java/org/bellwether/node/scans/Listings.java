@@ -6,7 +6,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -15,9 +14,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Item;
 import org.bellwether.api.KeyRange;
-import org.bellwether.api.Limits;
 import org.bellwether.store.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.store.PatientCaller;
@@ -171,15 +168,6 @@ public final class Listings {
         }
 
         @Override
-        public void read(Bytes from, Duration timeout, Reader reader) {
-            read(new RangeRead(new KeyRange(from, null)), timeout, page -> pass(page, reader),
-                    next -> reader.done(next.orElse(null)),
-                    outcome -> reader.failed(outcome instanceof Outcome.Overloaded busy
-                            ? busy.what()
-                            : outcome.toString()));
-        }
-
-        @Override
         public <T> void read(RangeRead read, Duration timeout,
                 Function<Result.Range, ? extends T> render, Consumer<? super T> done,
                 Consumer<? super Outcome> failed) {
@@ -234,18 +222,6 @@ public final class Listings {
             pages--;
             usedNanos = loop.nanoTime();
             if (open.remove(this)) open.addLast(this);
-        }
-
-        /// Returns where the next page starts.
-        private static Optional<Bytes> pass(Result.Range page, Reader reader) {
-            for (var item : page.items()) {
-                boolean goesOn = item.bytes() <= Limits.DEFAULT.valueBytesMax() && item.hasValue()
-                        ? reader.accept(item.key(), item.value())
-                        : reader.acceptLong(item.key(), new Result.Described(
-                                item.withoutValue().value(), Item.STRING, "raw", item.bytes()));
-                if (!goesOn) return Optional.of(KeyRange.after(item.key()));
-            }
-            return Optional.ofNullable(page.rest()).map(KeyRange::from);
         }
 
         @Override

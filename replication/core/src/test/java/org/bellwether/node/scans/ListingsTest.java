@@ -1,5 +1,8 @@
 package org.bellwether.node.scans;
 
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.RangeRead;
+import org.bellwether.api.Result;
 import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -78,34 +81,30 @@ class ListingsTest {
             background.remove().run();
     }
 
-    private static final class Page implements Listing.Reader {
+    private static final class Page {
         final List<String> keys = new ArrayList<>();
         int results;
         @Nullable
         Bytes next;
         String failure = "";
 
-        @Override
-        public boolean accept(Bytes key, Versioned value) {
-            return keys.add(key.toString());
+        void done(Result.Range range) {
+            results++;
+            range.items().forEach(item -> keys.add(item.key().toString()));
+            var rest = range.rest();
+            next = rest == null ? null : rest.from();
         }
 
-        @Override
-        public void done(@Nullable Bytes unread) {
+        void failed(Outcome outcome) {
             results++;
-            next = unread;
-        }
-
-        @Override
-        public void failed(String why) {
-            results++;
-            failure = why;
+            failure = ((Outcome.Overloaded) outcome).what();
         }
     }
 
     private static Page read(Listing listing, Bytes from) {
         var page = new Page();
-        listing.read(from, TIMEOUT, page);
+        listing.read(new RangeRead(new KeyRange(from, null)), TIMEOUT, range -> range, page::done,
+                page::failed);
         return page;
     }
 

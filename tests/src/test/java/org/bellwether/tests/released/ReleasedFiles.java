@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.zip.ZipInputStream;
 
 /// The files that the scripts in `src/test/released` have stored with each release.
-final class StoredData {
+final class ReleasedFiles {
     private static final Path DATA = Path.of("src/test/resources/released/data");
 
-    private StoredData() {}
+    private ReleasedFiles() {}
 
     /// @param name of the ZIP file, without its extension
     static void unzip(OldRelease release, String name, Path into) throws IOException {
