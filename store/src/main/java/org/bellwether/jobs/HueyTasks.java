@@ -1,6 +1,5 @@
 package org.bellwether.jobs;
 
-import java.util.UUID;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.Arrays;

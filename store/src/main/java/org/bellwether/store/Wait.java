@@ -1,9 +1,9 @@
 package org.bellwether.store;
 
 import org.bellwether.api.Result;
-/// A call of [KeyValueStore#await]. Used only on the node's event loop.
+/// A call of [RedisStore#await]. Used only on the node's event loop.
 public interface Wait {
-    /// A wait that had its outcome before [KeyValueStore#await] returned.
+    /// A wait that had its outcome before [RedisStore#await] returned.
     Wait ENDED = new Wait() {
         @Override
         public void end() {}

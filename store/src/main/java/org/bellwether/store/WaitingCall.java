@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A command of Redis that waits for data, for [KeyValueStore#await].
+/// A command of Redis that waits for data, for [RedisStore#await].
 ///
 /// The state machine validates the arguments. The methods here give some result for invalid ones too.
 public record WaitingCall(int database, StoreCall call) {

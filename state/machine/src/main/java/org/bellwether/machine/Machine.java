@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.store.KeyStatistics;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.store.Messages;
 import org.bellwether.api.Outcome;
@@ -543,7 +542,7 @@ public final class Machine implements ChangeFeed {
         return new CallRunner(calls, limits, budget);
     }
 
-    /// See [KeyValueStore#scriptsAfter].
+    /// See [RedisStore#scriptsAfter].
     public @Nullable ScriptEdit scriptsAfter(long version, int length) {
         return catalog().scripts().after(version, length, applied);
     }

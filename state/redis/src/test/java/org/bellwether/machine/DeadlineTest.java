@@ -170,8 +170,6 @@ class DeadlineTest {
         assertEquals(Long.MAX_VALUE, expiry(DATE));
         put(DURATION, new Expiry.In(Limits.LIFETIME_MILLIS_MAX));
         assertEquals(NOW + Limits.LIFETIME_MILLIS_MAX, expiry(DURATION));
-        var far = new Command.Put(DATE, DATE, Condition.ALWAYS, new Expiry.At(Long.MAX_VALUE),
-                false);
     }
 
     @Test

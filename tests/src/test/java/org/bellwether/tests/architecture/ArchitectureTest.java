@@ -336,7 +336,7 @@ class ArchitectureTest {
         assertEquals(Set.of(), forbidden);
     }
 
-    /// @param directory of each Maven module
+    /// @param dir of each Maven module
     private static List<Path> sourceFiles(String dir) throws IOException {
         var files = new ArrayList<Path>();
         for (var directory : MavenModules.directories(dir)) {

@@ -9,7 +9,6 @@ import org.bellwether.checks.ScrubStatus;
 import org.bellwether.node.checksums.TableRepair;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.raft.Raft;
-import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,6 @@ public final class PeerIntegrity {
     private static final int REPEAT_HEARTBEATS = 50;
 
     private final NodeId self;
-    private final Storage storage;
     private final Transport transport;
     private final NodeContext context;
     private final TableRepair repair;
@@ -30,10 +28,9 @@ public final class PeerIntegrity {
     private Supplier<ScrubStatus> scrub = () -> ScrubStatus.NONE;
     private int heartbeatsUntilRepeat;
 
-    public PeerIntegrity(NodeId self, Storage storage, Transport transport, NodeContext context,
+    public PeerIntegrity(NodeId self, Transport transport, NodeContext context,
             TableRepair repair) {
         this.self = self;
-        this.storage = storage;
         this.transport = transport;
         this.context = context;
         this.repair = repair;

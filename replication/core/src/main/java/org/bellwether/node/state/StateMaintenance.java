@@ -133,7 +133,7 @@ public final class StateMaintenance {
                 platform.firstRequestId());
         this.repair = new TableRepair(self, loop, state, parts, background, context, events,
                 fetch, new RepairOwner());
-        this.integrity = new PeerIntegrity(self, state.storage(), transport, context, repair);
+        this.integrity = new PeerIntegrity(self, transport, context, repair);
         this.divergence = new Divergence(settings, loop, state, parts.quorum(), context, events,
                 repair);
 

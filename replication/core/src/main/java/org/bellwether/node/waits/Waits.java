@@ -18,7 +18,7 @@ import org.bellwether.node.writes.WaitingCalls;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
-/// Implements [org.bellwether.store.KeyValueStore#await]. Each node keeps the calls of its own clients ([WaitingPops],
+/// Implements [org.bellwether.store.RedisStore#await]. Each node keeps the calls of its own clients ([WaitingPops],
 /// [WaitingReads]), and the leader decides whose turn it is ([WaitQueues]). The leader's own calls take the same way as those of
 /// other nodes, without the network. Used on the loop only.
 public final class Waits implements WaitingCalls {
@@ -42,7 +42,7 @@ public final class Waits implements WaitingCalls {
         this.outbox = new ReplyOutbox(turn, this::send);
     }
 
-    /// See [org.bellwether.store.KeyValueStore#await].
+    /// See [org.bellwether.store.RedisStore#await].
     public Wait add(WaitingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
         var refusal = refusalOf(call);
         if (refusal != null) {

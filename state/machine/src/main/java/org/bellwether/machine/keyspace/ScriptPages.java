@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.Versioned;
@@ -60,7 +59,7 @@ public record ScriptPages(long version, long replacedAt, int length) {
         rows.editCatalog().scripts = this;
     }
 
-    /// See [KeyValueStore#scriptsAfter].
+    /// See [RedisStore#scriptsAfter].
     public @Nullable ScriptEdit after(long knownVersion, int knownLength, Keyspace keyspace) {
         if (knownVersion == version) return null;
         boolean appends = knownVersion >= replacedAt && knownVersion < version
