@@ -93,13 +93,19 @@ public final class PeerRequests {
     private static boolean servesBelowFloor(NodeCalls calls, List<Address> contacts)
             throws Unanswered {
         var status = calls.send(contacts, "GET", "/v1/cluster");
+        var node = List.of(status.node());
+        // A node that is not ready may be replaying its log, or be about to raise the version.
+        return isBelowFloor(status) && calls.send(node, "GET", "/readyz").status() == 200
+                && isBelowFloor(calls.send(node, "GET", "/v1/cluster"));
+    }
+
+    private static boolean isBelowFloor(NodeCalls.Reply status) {
         if (status.status() != 200) return false;
         int version = JsonValues.parseObject(status.body()).get("rules") instanceof Map<?, ?> rules
                 ? field(rules, "version", Number.class).intValue()
                 : RulesVersion.V3;
-        // A new cluster has no version yet, and a node that is not ready may be replaying its log.
-        return version >= RulesVersion.V3 && version < RulesVersion.FLOOR
-                && calls.send(List.of(status.node()), "GET", "/readyz").status() == 200;
+        // A new cluster has no version yet.
+        return version >= RulesVersion.V3 && version < RulesVersion.FLOOR;
     }
 
     private static String escape(Object text) {
