@@ -24,6 +24,9 @@ public final class SavedText {
     private static final Pattern LOOKALIKE = Pattern
             .compile("^[“‘„\\p{Z}\\p{Cf}]|[\\p{Z}\\p{Cf}]\\z");
 
+    private static final Pattern LOOKALIKES = Pattern
+            .compile("^[“‘„\\p{Z}\\p{Cf}]+|[”’“\\p{Z}\\p{Cf}]+\\z");
+
     private SavedText() {}
 
     /// Returns the text of a file, as [#decode] does.
@@ -68,6 +71,11 @@ public final class SavedText {
 
     public static boolean beginsWithQuote(String text) {
         return text.startsWith("\"") || text.startsWith("'");
+    }
+
+    /// Returns a [#value] without the characters that make it [ambiguous][#ambiguityIn].
+    public static String plainValue(String written) {
+        return value(LOOKALIKES.matcher(written.strip()).replaceAll(""));
     }
 
     /// Returns an error message if a curved quote or an invisible character stands around a value,

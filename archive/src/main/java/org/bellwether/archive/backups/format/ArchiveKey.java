@@ -77,7 +77,7 @@ public final class ArchiveKey {
     private static List<byte[]> variantsOf(String saved) {
         if (!SavedText.isText(saved)) return List.of();
         var contents = new ArrayList<byte[]>();
-        for (var value : List.of(saved.strip(), SavedText.value(saved))) {
+        for (var value : List.of(saved.strip(), SavedText.plainValue(saved))) {
             for (var newline : List.of("\n", "\r\n")) {
                 var text = String.join(newline, value.lines().toList());
                 contents.add(text.getBytes(UTF_8));

@@ -130,6 +130,14 @@ class ClusterArchiveTest {
                 read(new ClusterArchive(store, CLUSTER, keyOf(saved.getFirst())), PART).toArray());
     }
 
+    @Test
+    void keyThatWasPastedFromAWebPageDecrypts() throws IOException {
+        var text = "k".repeat(32);
+        var id = keyOf(text.getBytes(UTF_8)).id();
+        for (var pasted : List.of(text + "\u00a0\n", "\u200b" + text, "“" + text + "”"))
+            assertNotNull(keyOf(pasted.getBytes(UTF_8)).withId(id), pasted);
+    }
+
     /// Released nodes and their archives know a key by these IDs.
     @Test
     void keyEncryptsWithTheBytesOfItsFile() throws IOException {
