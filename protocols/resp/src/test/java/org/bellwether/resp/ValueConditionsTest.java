@@ -86,13 +86,13 @@ class ValueConditionsTest extends NodeFixture {
 
     @Test
     void failedSetKeepsTheExpiry() throws Exception {
-        client.say("SET a 1 EX 1000");
+        client.say("SET a 1 EXAT 9000000000");
         expect("null", "SET a 2 IFEQ 0 EX 10");
-        expect(1_000L, "TTL a");
+        expect(9_000_000_000L, "EXPIRETIME a");
         expect("+OK", "SET a 2 IFEQ 1 KEEPTTL");
-        expect(1_000L, "TTL a");
-        expect("+OK", "SET a 3 PX 5000 IFEQ 2");
-        expect(5_000L, "PTTL a");
+        expect(9_000_000_000L, "EXPIRETIME a");
+        expect("+OK", "SET a 3 PXAT 8000000000005 IFEQ 2");
+        expect(8_000_000_000_005L, "PEXPIRETIME a");
         expect("+OK", "SET a 4 IFNE 2");
         expect(-1L, "TTL a");
     }
