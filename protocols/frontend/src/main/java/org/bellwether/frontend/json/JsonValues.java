@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class JsonValues {
     private static final int DEPTH_MAX = 32;
 
-    /// A part of the text would be ignored. The message follows the text's name in a sentence, and
+    /// A part of the text would be ignored or changed. The message follows the text's name in a sentence, and
     /// has no value of a field.
     public static final class AmbiguousJsonException extends IllegalArgumentException {
         private AmbiguousJsonException(String message) {
@@ -82,7 +82,7 @@ public final class JsonValues {
                 in.endArray();
                 yield elements;
             }
-            case STRING -> in.nextString();
+            case STRING -> requireWhole(in.nextString());
             case NUMBER -> ToNumberPolicy.LONG_OR_DOUBLE.readNumber(in);
             case BOOLEAN -> in.nextBoolean();
             default -> {
@@ -90,6 +90,13 @@ public final class JsonValues {
                 yield null;
             }
         };
+    }
+
+    /// An escape can name half of a character, which would be stored as `?`.
+    private static String requireWhole(String text) {
+        if (text.codePoints().anyMatch(each -> Character.getType(each) == Character.SURROGATE))
+            throw new AmbiguousJsonException("has a string with half of a surrogate pair");
+        return text;
     }
 
     /// Returns JSON on one line. A value of any other type is written as its text.

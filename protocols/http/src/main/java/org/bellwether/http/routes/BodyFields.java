@@ -28,7 +28,7 @@ final class BodyFields {
         } catch (AmbiguousJsonException ambiguous) {
             throw BadRequest.of(place + " " + ambiguous.getMessage());
         } catch (IllegalArgumentException malformed) {
-            throw BadRequest.of(place + " is not a JSON object");
+            throw BadRequest.of(place + " is not a JSON object in UTF-8");
         }
     }
 

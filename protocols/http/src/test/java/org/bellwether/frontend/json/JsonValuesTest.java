@@ -63,6 +63,14 @@ class JsonValuesTest {
     }
 
     @Test
+    void refusesHalfOfACharacter() {
+        assertThrows(JsonValues.AmbiguousJsonException.class,
+                () -> JsonValues.parseObject("{\"a\":[\"k\\udc00\"]}".getBytes(UTF_8)));
+        assertEquals("\ud83d\ude00",
+                JsonValues.parseObject("{\"a\":\"\\ud83d\\ude00\"}".getBytes(UTF_8)).get("a"));
+    }
+
+    @Test
     void writesOtherTypesAsText() {
         assertEquals("[null,1.5,\"NaN\",true,\"PT1S\",\"<=>\"]", JsonValues
                 .write(Arrays.asList(null, 1.5, Double.NaN, true, Duration.ofSeconds(1), "<=>")));
