@@ -1,5 +1,7 @@
 package org.bellwether.node;
 
+import org.bellwether.transport.PeerMessage;
+import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -73,6 +75,20 @@ class MembershipChangeTest {
     private static Set<String> names(RunningNode at) {
         return at.store.cluster().join().members().stream().map(peer -> peer.member().name())
                 .collect(Collectors.toSet());
+    }
+
+    /// So does a node whose binary cannot read the leader's messages.
+    @Test
+    void nodeThatTalksButDoesNotAnswerTheLeaderIsDown() throws Exception {
+        try (var cluster = new LocalCluster(directory, 3)) {
+            var leader = cluster.leader();
+            Await.eagerly("a spare voter",
+                    () -> leader.store.cluster().join().failuresTolerated() == 1);
+            cluster.replica().transport.sendFilter = message -> Optional.of(message)
+                    .filter(each -> !(each instanceof PeerMessage.Consensus));
+            Await.until("no spare voter",
+                    () -> leader.store.cluster().join().failuresTolerated() == 0);
+        }
     }
 
     /// The log of the new node begins with an older membership of one node.

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// Builds the [ClusterView] from the membership and the condition of the nodes. The leader observes the other
 /// nodes and broadcasts the result; the others observe the leader.
 final class ClusterViewBuilder {
+    /// A leader has heard from every working follower within this time.
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+
     private final NodeId self;
     private final Duration tick;
     private final MembershipLinks links;
@@ -27,6 +30,9 @@ final class ClusterViewBuilder {
     /// The leader's latest broadcast.
     private @Nullable StatusBroadcast status;
     private long statusNanos;
+    /// The term of the latest broadcast, and the time of the first one in it.
+    private long statusTerm;
+    private long statusTermNanos;
     private final Map<NodeId, Long> heardNanos = new TreeMap<>();
     private final CaughtUpTimes caughtUpTimes = new CaughtUpTimes();
 
@@ -53,7 +59,13 @@ final class ClusterViewBuilder {
     void received(StatusBroadcast latest, long nowNanos) {
         status = latest;
         statusNanos = nowNanos;
+        onBroadcast(latest, nowNanos);
+    }
+
+    private void onBroadcast(StatusBroadcast latest, long nowNanos) {
         caughtUpTimes.update(latest, nowNanos);
+        if (latest.term() != statusTerm) statusTermNanos = nowNanos;
+        statusTerm = latest.term();
     }
 
     /// Whether a leader of this term has sent a status.
@@ -67,7 +79,7 @@ final class ClusterViewBuilder {
     StatusBroadcast collect(Raft raft, long applied, @Nullable MajorityChecksum checksum,
             long elapsedMillis, long nowNanos) {
         var collected = collect(raft, applied, checksum, elapsedMillis);
-        caughtUpTimes.update(collected, nowNanos);
+        onBroadcast(collected, nowNanos);
         return collected;
     }
 
@@ -95,6 +107,8 @@ final class ClusterViewBuilder {
         var latest = raft.leads() ? collect(raft, applied, null, 0) : status;
         long ageMillis = raft.leads() || latest == null ? 0 : (nowNanos - statusNanos) / 1_000_000;
         long commit = Math.max(raft.commitIndex(), latest == null ? 0 : latest.commitIndex());
+        boolean isStatusSettled = statusTerm == raft.term() && ageMillis < ANSWER_MAX.toMillis() / 2
+                && nowNanos - statusTermNanos >= ANSWER_MAX.toNanos();
         var peers = new ArrayList<ClusterView.Peer>();
         for (var member : links.members(raft.membership())) {
             var its = find(latest, member.id());
@@ -106,7 +120,7 @@ final class ClusterViewBuilder {
             peers.add(new ClusterView.Peer(member, itsApplied, lag,
                     lag == 0 ? 0 : itsHealth == null ? -1 : itsHealth.lagBytes(),
                     sinceCaughtUp(raft, member.id(), lag, caughtUpNanos, nowNanos),
-                    sinceHeard(member.id(), its, ageMillis, nowNanos),
+                    sinceHeard(member.id(), its, isStatusSettled, ageMillis, nowNanos),
                     its == null ? null : its.catchUp(),
                     itsHealth == null
                             ? EnumSet.noneOf(ClusterView.Trouble.class)
@@ -168,16 +182,21 @@ final class ClusterViewBuilder {
         return last == null ? null : Duration.ofNanos(nowNanos - last);
     }
 
-    /// Returns the time since this node or the leader last received something from the node.
-    private @Nullable Duration sinceHeard(NodeId id, @Nullable NodeStatus its, long ageMillis,
-            long nowNanos) {
+    /// Returns the time since this node or the leader last received something from the node. A node
+    /// that does not answer the leader stores nothing, so its other messages do not count.
+    ///
+    /// @param isStatusSettled whether the status is recent, and its leader has had time to hear all
+    private @Nullable Duration sinceHeard(NodeId id, @Nullable NodeStatus its,
+            boolean isStatusSettled, long ageMillis, long nowNanos) {
         if (id.equals(self)) return Duration.ZERO;
         var heard = heardNanos.get(id);
         var here = heard == null ? null : Duration.ofNanos(nowNanos - heard);
         var byLeader = its == null || its.sinceMillis() < 0
                 ? null
                 : Duration.ofMillis(its.sinceMillis() + ageMillis);
-        if (here == null) return byLeader;
+        boolean ignoresLeader = isStatusSettled && its != null
+                && (its.sinceMillis() < 0 || its.sinceMillis() >= ANSWER_MAX.toMillis());
+        if (here == null || ignoresLeader) return byLeader;
         return byLeader == null || here.compareTo(byLeader) < 0 ? here : byLeader;
     }
 
