@@ -62,6 +62,6 @@ public final class UpgradeCommand implements Runnable {
 
     private static Failure oldBinary(Row leader) {
         return new Failure(Exit.NO, leader.name() + " is the leader, and runs an older binary:"
-                + " start the new one there first; nothing was changed");
+                + " start the new one on every node first; nothing was changed");
     }
 }
