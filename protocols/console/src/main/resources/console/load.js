@@ -91,8 +91,8 @@ function Clients({node}) {
           rows=${commands.map(each => [each.name, count(each.calls), duration(each.us / each.calls / 1000), count(each.failed)])} /></section>
       <${BusiestKeys} key=${node} node=${node} />
       <section><h2>Slow log</h2>
-        <${Table} columns=${['#time', '#duration', '$command']} empty="No Redis command was slow."
-          rows=${activity.slow.map(each => [clock(each.time), duration(each.us / 1000), markedBeginning(field(each, 'command'), 200)])} /></section>
+        <${Table} columns=${['#time', '#duration', 'user', '$command']} empty="No Redis command was slow."
+          rows=${activity.slow.map(each => [clock(each.time), duration(each.us / 1000), each.user, markedBeginning(field(each, 'command'), 200)])} /></section>
       <section><h2>Clients</h2>
         <p>${Object.keys(activity.connections).map(port => `${count(activity.connections[port])} ${port.replace('_', ' ')}`).join(' · ')}</p>
         <${Table} columns=${['address', '$name', 'user', 'last command', '#idle']} empty="No Redis client is connected."

@@ -52,6 +52,7 @@ record LoadReports(LoadHistory history, RespNode redis, Map<String, ClientPort<?
                 .with("slow", redis.statistics().slowLog().entries().stream().limit(SLOW_MAX)
                         .map(entry -> new JsonObject().with("time", 1_000 * entry.epochSeconds())
                                 .with("us", entry.micros()).with("client", entry.client())
+                                .with("user", entry.user())
                                 .withBytes("command", bytesOf(String.join(" ", entry.arguments()))))
                         .toList());
     }

@@ -42,8 +42,8 @@ final class Redactor {
             + "(?!java\\.(?:io|net|nio)\\.|io\\.netty\\.channel\\.)([\\w.$]+(?:Exception|Error): )"
             + ".*?(?=\\n\\t+at |\\z)");
     private static final Pattern URL_CREDENTIALS = Pattern.compile("://\\S*@");
-    private static final Pattern KEY_LABEL = Pattern
-            .compile("(?<=[{,]key=\")(?:[^\"\\\\]|\\\\.)++");
+    private static final Pattern TEXT_LABEL = Pattern
+            .compile("(?<=[{,](?:key|user)=\")(?:[^\"\\\\]|\\\\.)++");
 
     private final SecretKeySpec secret;
 
@@ -64,7 +64,7 @@ final class Redactor {
 
     /// Redacts Prometheus's text format.
     String metrics(String text) {
-        return KEY_LABEL.matcher(text)
+        return TEXT_LABEL.matcher(text)
                 .replaceAll(found -> hash(found.group().replaceAll("\\\\(.)", "$1")));
     }
 

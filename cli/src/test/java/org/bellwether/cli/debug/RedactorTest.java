@@ -44,6 +44,7 @@ class RedactorTest {
         assertEquals(hashed, redactor.json(
                 Map.of("key_b64", Base64.getEncoder().encodeToString(key.array())), Set.of()));
         assertEquals("to '" + hash + "': why", redactor.message("to '" + key + "': why"));
+        assertFalse(redactor.metrics("m{protocol=\"http\",user=\"anne\"} 1").contains("anne"));
         assertEquals("m{key=\"" + hash + "\"} 1\nm{key=\"\"} 2",
                 redactor.metrics("m{key=\"a\\\\x20\\\"b'\"} 1\nm{key=\"\"} 2"));
         assertNotEquals(hashed, new Redactor().json(Map.of("key", "a \"b'"), Set.of()));

@@ -344,6 +344,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
                 logIn(request);
                 return;
             }
+            server.port().users().addRequests(store.login().user(), 1);
             var refusal = route.access().refusal(store);
             if (refusal != null) {
                 onReply(request, refusal);
@@ -564,6 +565,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public boolean hasLoggedIn() {
         return login.hasLoggedIn();
+    }
+
+    @Override
+    public String user() {
+        return login.user();
     }
 
     /// Sends the replies that are written, and closes.

@@ -3,7 +3,6 @@ package org.bellwether.resp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.bellwether.resp.UsersTest.ADMIN;
 import static org.bellwether.resp.UsersTest.ANNE;
-import static org.bellwether.resp.UsersTest.NO_AUTH;
 import static org.bellwether.resp.UsersTest.NO_KEY;
 import static org.bellwether.resp.UsersTest.WRONG;
 import static org.bellwether.resp.UsersTest.connect;
@@ -81,7 +80,7 @@ class AclTest extends NodeFixture {
             assertEquals("-NOPERM this user has no permissions to run the 'incr' command",
                     app.say("INCR app:n"));
             set("app resetpass");
-            assertEquals(NO_AUTH, app.say("GET app:n"));
+            app.assertEnded();
         }
     }
 
@@ -116,7 +115,7 @@ class AclTest extends NodeFixture {
             var id = rules.split(" ", -1)[1].substring(1);
             assertEquals(WRONG, first.say("AUTH odd " + id));
             assertEquals(2L, client.say("ACL DELUSER odd copy odd absent"));
-            assertEquals(NO_AUTH, second.say("PING"));
+            second.assertEnded();
             assertTrue(client.say("ACL SETUSER odd #" + id).toString().contains("no user"));
         }
     }

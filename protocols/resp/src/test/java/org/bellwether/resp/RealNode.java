@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.bellwether.frontend.connections.PortUsers;
 import org.bellwether.store.NodeLimits;
 import org.bellwether.disk.HeapDisk;
 import org.bellwether.api.Read;
@@ -342,6 +343,14 @@ public final class RealNode implements AutoCloseable {
 
     Outcome read(Read read) {
         return store.read(read, Consistency.LINEARIZABLE, HANG).join();
+    }
+
+    Map<String, PortUsers.Figures> users() {
+        return onLoop(() -> server.clientPort().users().figures());
+    }
+
+    long appliedIndex() {
+        return onLoop(() -> gate.real.node().appliedIndex());
     }
 
     /// Changes the security settings of the cluster.

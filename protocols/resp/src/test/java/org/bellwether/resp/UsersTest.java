@@ -207,8 +207,10 @@ class UsersTest extends NodeFixture {
             assertEquals(NO_KEY, early.say("GET other"));
             assertEquals("null", early.say("GET app:k"));
             port.set(with(ADMIN, limited.withEnabled(false)));
-            assertEquals(NO_AUTH, early.say("GET app:k"));
-            assertEquals(WRONG, early.say("AUTH secret"));
+            early.assertEnded();
+            try (var again = port.connect()) {
+                assertEquals(WRONG, again.say("AUTH secret"));
+            }
         }
     }
 
@@ -238,8 +240,8 @@ class UsersTest extends NodeFixture {
         try (var anne = connect("anne"); var subscriber = connect("anne")) {
             subscriber.say("SUBSCRIBE news:a");
             node.set(with(ADMIN));
-            assertEquals(NO_AUTH, anne.say("GET app:k"));
-            assertEquals(WRONG, anne.say("AUTH anne pw"));
+            anne.assertEnded();
+            assertEquals(WRONG, client.say("AUTH anne pw"));
             subscriber.assertEnded();
         }
     }

@@ -28,7 +28,7 @@ final class JobQueueSampler {
         var named = new HashSet<List<String>>();
         var others = new ArrayList<QueueFigures>();
         for (var queue : queues) {
-            if (!queue.isInRegularUse()) continue;
+            if (!queue.isInRegularUse() && !queue.hasBacklog()) continue;
             var database = Integer.toString(queue.database());
             // Long keys are truncated, so two of them can have the same label.
             var key = queue.key().toString();
@@ -58,7 +58,9 @@ final class JobQueueSampler {
                 queues.stream().mapToLong(QueueFigures::redelivered).sum(), labels);
         samples.gauge("bellwether_job_queue_unprotected",
                 "Whether the queue needs redelivery, and neither has it nor is excluded.",
-                queues.stream().anyMatch(queue -> queue.protection() == Protection.NONE), labels);
+                queues.stream().anyMatch(
+                        queue -> queue.isInRegularUse() && queue.protection() == Protection.NONE),
+                labels);
         samples.gauge("bellwether_job_queue_unattended",
                 "Whether the queue has jobs, but no worker that waits, polls, or has popped"
                         + " in the last 5 minutes.",

@@ -373,6 +373,12 @@ final class NodeSampler {
         samples.gauge("bellwether_client_memory_limit_bytes",
                 "Memory limit for requests and unread replies.",
                 port.memory().bytesMax(), "protocol", protocol);
+        port.users().figures().forEach((user, figures) -> {
+            samples.gauge("bellwether_user_connections", "Open connections of a user.",
+                    figures.connections(), "protocol", protocol, "user", user);
+            samples.counter("bellwether_user_requests_total", "Requests of a user.",
+                    figures.requests(), "protocol", protocol, "user", user);
+        });
         for (var operation : Operation.values()) {
             for (var ending : Ending.values()) {
                 samples.counter("bellwether_requests_total", "Completed requests.",

@@ -1,5 +1,6 @@
 package org.bellwether.server.metrics;
 
+import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,6 +38,17 @@ class JobQueueSamplerTest {
                 .mapToObj(i -> withOneJob("queue:" + i)).toList());
         assertEquals(JobQueueSampler.NAMED_MAX + 1, lengths.size());
         assertEquals(7.0, lengths.get(""));
+    }
+
+    @Test
+    void backlogWithoutAnyWorkerHasItsLength_andRaisesNoAlert() {
+        var queues = Stream.of(1, 5_000)
+                .map(jobs -> new QueueFigures(0, Bytes.utf8("queue:" + jobs), "list", jobs, 0, 0, 0,
+                        null, Duration.ofHours(1), 0, List.of(), Protection.NONE, true, false,
+                        false))
+                .toList();
+        assertEquals(Map.of("", 0.0, "queue:5000", 5_000.0), sample("length", queues));
+        assertEquals(0.0, sample("unprotected", queues).get("queue:5000"));
     }
 
     @Test

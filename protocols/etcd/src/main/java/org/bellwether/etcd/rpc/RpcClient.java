@@ -59,7 +59,9 @@ final class RpcClient implements ClientConnection {
     /// @throws RpcError if the node is stopping, or the client must log in first
     UserStore storeFor(@Nullable CharSequence given, boolean needsLogin) {
         if (isDraining) throw RpcError.Known.STOPPED.error();
-        return login.storeFor(given, needsLogin);
+        var store = login.storeFor(given, needsLogin);
+        server.port().users().addRequests(store.login().user(), 1);
+        return store;
     }
 
     /// A client that only watches or renews a lease needs its token again after a failover.
@@ -70,6 +72,11 @@ final class RpcClient implements ClientConnection {
     @Override
     public boolean hasLoggedIn() {
         return login.hasLoggedIn();
+    }
+
+    @Override
+    public String user() {
+        return login.user();
     }
 
     /// The command counts as memory until its outcome, also if its call ends before.

@@ -39,6 +39,10 @@ final class RpcLogin {
         return user != null && !user.login().hasEnded();
     }
 
+    String user() {
+        return user == null ? "" : user.login().user();
+    }
+
     /// @throws RpcError if the client must log in first
     UserStore storeFor(@Nullable CharSequence given, boolean needsLogin) {
         var security = server.host().security();

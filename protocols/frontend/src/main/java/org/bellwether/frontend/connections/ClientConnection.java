@@ -10,6 +10,9 @@ public interface ClientConnection extends ClientMemory.Client {
     /// Whether the client has shown a password that is still right.
     boolean hasLoggedIn();
 
+    /// Returns the user of the latest login; empty if there is none.
+    String user();
+
     /// Whether a node that is draining would destroy a reply if it stopped now. Subscriptions,
     /// watches and other requests without an end do not count.
     default boolean owesReplies() {

@@ -60,6 +60,11 @@ public final class ClientDescriptors {
         return used >= max() && connectionsOfPort >= PER_PORT_MIN;
     }
 
+    /// Returns how many more connections may open; negative if ports use their last few.
+    int left() {
+        return max() - used;
+    }
+
     void take() {
         used++;
     }

@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// All methods except [#bind] are called on the event loop.
 public final class ClientPort<C extends ClientConnection> {
+    private static final int SPARED_SHARE = 20;
     private static final Logger log = LoggerFactory.getLogger(ClientPort.class);
 
     private final String clients;
@@ -43,9 +44,11 @@ public final class ClientPort<C extends ClientConnection> {
     private final ClientMemory memory;
     private final RateLimitedLogger evicted = new RateLimitedLogger(log);
     private final RateLimitedLogger refusals = new RateLimitedLogger(log);
+    private final RateLimitedLogger leaks = new RateLimitedLogger(log);
     private final List<Channel> listening = new CopyOnWriteArrayList<>();
     private boolean hasStopped;
     private final RequestStatistics requests = new RequestStatistics();
+    private final PortUsers users = new PortUsers(connections);
     private final RefusedWrites refusedWrites;
     /// Connections since the start.
     private long accepted;
@@ -131,6 +134,20 @@ public final class ClientPort<C extends ClientConnection> {
         return connections.size() >= connectionsMax || descriptors.isUsedUp(connections.size());
     }
 
+    /// Whether a connection may log in as this user; if not, the caller closes it. The last
+    /// twentieth of the connections is for users who have fewer than are left, so that one user's
+    /// leak locks nobody else out.
+    public boolean admitsLogin(String user) {
+        int left = Math.min(connectionsMax - connections.size(), descriptors.left());
+        if (left >= connectionsMax() / SPARED_SHARE || connectionsMax() < SPARED_SHARE
+                || users.connectionsOf(user) <= Math.max(0, left))
+            return true;
+        refused++;
+        leaks.warn("refused a connection of the user '{}', who has most of the {} connections that"
+                + " {} may have; check it for a connection leak", user, connectionsMax(), clients);
+        return false;
+    }
+
     /// Makes room, so that clients without a password cannot keep users out: closes the older half
     /// of the connections without a login from the address that has most of them.
     private void closeStrangers() {
@@ -206,6 +223,10 @@ public final class ClientPort<C extends ClientConnection> {
 
     public RequestStatistics requests() {
         return requests;
+    }
+
+    public PortUsers users() {
+        return users;
     }
 
     public RefusedWrites refusedWrites() {

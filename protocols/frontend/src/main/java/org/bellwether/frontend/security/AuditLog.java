@@ -26,6 +26,8 @@ public final class AuditLog implements AutoCloseable {
     public static final Duration PERIOD = Duration.ofMinutes(1);
     /// Different logins in one period. Further ones are counted together.
     static final int LOGINS_MAX = 1_000;
+    /// Equal flushes in one period that get a line of their own.
+    static final int FLUSHES_MAX = 10;
     private static final int WAITING_MAX = 4 * LOGINS_MAX;
     private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
     private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
@@ -37,6 +39,8 @@ public final class AuditLog implements AutoCloseable {
             task -> Thread.ofPlatform().name("audit").daemon().unstarted(task));
     /// How often each record was repeated in this period.
     private final Map<AuditRecord, Long> repeats = new LinkedHashMap<>();
+    /// How often each flush was made in this period.
+    private final Map<AuditRecord, Long> flushes = new LinkedHashMap<>();
     /// Records that could not be written, since the last one that could.
     private final AtomicLong lost = new AtomicLong();
 
@@ -51,6 +55,16 @@ public final class AuditLog implements AutoCloseable {
             writeOrCount(change);
         else
             write(Kind.CHANGES, change, 1);
+    }
+
+    /// Records a command that deletes or exchanges databases. An application may do that all the
+    /// time, and must not displace other records, so frequent ones are only counted.
+    ///
+    /// @param entryBefore the log entry up to which a restore undoes it
+    public void addFlush(AuditRecord flush, long entryBefore) {
+        if (flushes.merge(flush, 1L, Long::sum) > FLUSHES_MAX) return;
+        write(Kind.CHANGES, new AuditRecord(flush.user(), flush.from(), flush.action(),
+                flush.detail() + ", after entry " + entryBefore, flush.result()), 1);
     }
 
     private static boolean isRetriedJoin(AuditRecord record) {
@@ -82,6 +96,10 @@ public final class AuditLog implements AutoCloseable {
             if (count > 0) write(kindOfRepeated(record), record, count);
         });
         repeats.clear();
+        flushes.forEach((record, count) -> {
+            if (count > FLUSHES_MAX) write(Kind.CHANGES, record, count - FLUSHES_MAX);
+        });
+        flushes.clear();
     }
 
     private void write(Kind kind, AuditRecord record, long count) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record AuditRecord(String user, @Nullable InetAddress from, String action, String detail,
         String result) {
     public static final String OK = "ok";
+    public static final String UNKNOWN = "unknown";
     static final String REFUSED = "refused";
     static final String UNAVAILABLE = "unavailable";
 
@@ -27,7 +28,7 @@ public record AuditRecord(String user, @Nullable InetAddress from, String action
             case Outcome.Applied _, Outcome.Accepted _ -> OK;
             case Outcome.Refused _ -> REFUSED;
             case Outcome.NotLeader _, Outcome.Overloaded _ -> UNAVAILABLE;
-            case Outcome.Unknown _ -> "unknown";
+            case Outcome.Unknown _ -> UNKNOWN;
         };
     }
 }

@@ -204,7 +204,7 @@ public final class ClusterSecurity implements AutoCloseable {
 
     private Login loginOf(User user, PasswordHash hash) {
         return logins.computeIfAbsent(new UserPassword(user.name(), hash),
-                _ -> new Login(user.name(), Access.of(user)));
+                _ -> new Login(user.name(), AclText.id(hash), Access.of(user)));
     }
 
     /// Returns the login of a Redis client that has sent the password of its port. It has the

@@ -15,17 +15,29 @@ public final class Login {
     public static final Login CLUSTER_FILE = new Login("+cluster-file", Access.EVERYTHING);
 
     private final String user;
+    private final String passwordId;
     private Access access;
     private boolean ended;
 
     Login(String user, Access access) {
+        this(user, "", access);
+    }
+
+    Login(String user, String passwordId, Access access) {
         this.user = user;
+        this.passwordId = passwordId;
         this.access = access;
     }
 
     /// Returns the name of the user; empty if there is none.
     public String user() {
         return user;
+    }
+
+    /// Returns the [ID][AclText#id] of the user's password that the client has shown; empty if it
+    /// has shown none.
+    public String passwordId() {
+        return passwordId;
     }
 
     /// Whether the client has to log in before it may do anything.

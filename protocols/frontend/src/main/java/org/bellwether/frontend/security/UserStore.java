@@ -141,6 +141,12 @@ public final class UserStore implements KeyValueStore {
         if (security.settings() != null) record(action, detail, AuditRecord.resultOf(outcome));
     }
 
+    /// See [AuditLog#addFlush].
+    public void recordFlush(String command, String databases, long entryBefore, Outcome outcome) {
+        security.audit().addFlush(new AuditRecord(login.user(), from, command, databases,
+                AuditRecord.resultOf(outcome)), entryBefore);
+    }
+
     /// Returns why the client may not make this request for keys; null if it may.
     public @Nullable Refusal refusalOf(StoreRequest request) {
         var forbidden = access().check(request);

@@ -38,6 +38,11 @@ class ClientDescriptorsTest {
         }
 
         @Override
+        public String user() {
+            return "";
+        }
+
+        @Override
         public boolean hasLoggedIn() {
             return hasLoggedIn;
         }

@@ -54,6 +54,11 @@ class LargeRequestMemoryTest {
         }
 
         @Override
+        public String user() {
+            return "";
+        }
+
+        @Override
         public boolean hasLoggedIn() {
             return true;
         }

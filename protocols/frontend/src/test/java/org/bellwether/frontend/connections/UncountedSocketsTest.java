@@ -61,6 +61,11 @@ class UncountedSocketsTest {
         }
 
         @Override
+        public String user() {
+            return "";
+        }
+
+        @Override
         public boolean hasLoggedIn() {
             return true;
         }

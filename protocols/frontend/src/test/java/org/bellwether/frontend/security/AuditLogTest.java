@@ -71,6 +71,19 @@ class AuditLogTest {
     }
 
     @Test
+    void frequentFlushesAreCounted_andHideNoOtherUser() throws IOException {
+        try (var log = new AuditLog(new AuditFiles(dir), Runnable::run)) {
+            for (int entry = 0; entry < 50_000; entry++)
+                log.addFlush(new AuditRecord("cache", FROM, "flushdb", "database 1", "ok"), entry);
+            log.addFlush(new AuditRecord("shop", FROM, "flushdb", "database 1", "ok"), 50_000);
+        }
+        var lines = lines(Kind.CHANGES);
+        assertEquals(AuditLog.FLUSHES_MAX + 2, lines.size());
+        assertTrue(lines.get(AuditLog.FLUSHES_MAX).contains("database 1, after entry 50000"));
+        assertTrue(lines.getLast().endsWith("\"count\":49990}"), lines.getLast());
+    }
+
+    @Test
     void lostRecordsAreReportedWhenTheDiskWorksAgain() throws IOException {
         var obstacle = Files.createFile(dir.resolve(AuditFiles.DIRECTORY));
         try (var log = new AuditLog(new AuditFiles(dir), Runnable::run)) {

@@ -50,6 +50,11 @@ public final class ConnectionLogin {
         return known != null && !user.login().hasEnded();
     }
 
+    /// Returns the user of the latest login; empty if there is none.
+    public String user() {
+        return user.login().user();
+    }
+
     /// Whether the cluster requires a login, and the client has none.
     public boolean isStranger() {
         return security.requiresLogin() && !hasLoggedIn();

@@ -148,7 +148,10 @@ final class SlowCommands {
             out.array(entry.arguments().size());
             entry.arguments().forEach(out::bulkString);
             out.bulkString(entry.client());
-            out.bulkString(entry.clientName());
+            // Libraries fail on a further field. A client's name has no spaces.
+            out.bulkString(entry.user().isEmpty()
+                    ? entry.clientName()
+                    : (entry.clientName() + " user=" + entry.user()).strip());
         }
     }
 

@@ -69,7 +69,9 @@ final class AnsweredRequests {
 
     private void count(ReceivedRequest request, long errors) {
         statistics.counters().errors += errors;
-        request.session().connection().totals().commands++;
+        var connection = request.session().connection();
+        connection.totals().commands++;
+        port.users().addRequests(connection.user(), 1);
     }
 
     private static Operation operationOf(ReceivedRequest request) {
@@ -121,7 +123,7 @@ final class AnsweredRequests {
         statistics.spikes().onAnswered(micros);
         if (statistics.slowLog().takes(micros)) {
             statistics.slowLog().add(micros, arguments, ClientLine.remote(session),
-                    session.client().name());
+                    session.client().name(), session.connection().user());
         }
     }
 

@@ -184,6 +184,7 @@ final class GetBatches {
         long nanos = nowNanos - gets.arrivedNanos;
         session.begin(get.name());
         session.connection().totals().commands += gets.results.size();
+        server.clientPort().users().addRequests(session.connection().user(), gets.results.size());
         for (int i = 0; i < gets.results.size(); i++) {
             server.counters().commands++;
             server.counters().countLookups(gets.results.get(i));

@@ -313,15 +313,16 @@ final class RespConnection implements SessionConnection {
 
     /// A client that receives messages is disconnected if its permissions have changed, because it
     /// would wait for messages that do not come any more. So is one without TLS, once the cluster
-    /// requires it.
+    /// requires it, and one whose login has ended: libraries log in only on a new connection.
     void onSecurityChanged() {
         var session = session();
         var before = session.access();
+        boolean hasLoginEnded = login().hasEnded();
         session.auth().refresh();
         blocking.onSecurityChanged();
         boolean listens = session.isListening() || session.tracking().options() != null;
-        if (!server.logins().lacksTls(channel()) && (session.access() == before || !listens))
-            return;
+        boolean missesMessages = listens && session.access() != before;
+        if (!hasLoginEnded && !missesMessages && !server.logins().lacksTls(channel())) return;
         session.stopListening();
         sendAway();
     }
@@ -453,6 +454,11 @@ final class RespConnection implements SessionConnection {
     public boolean hasLoggedIn() {
         return session().auth().isAuthenticated()
                 && (login() != Login.OPEN || server.config().password() != null);
+    }
+
+    @Override
+    public String user() {
+        return login().user();
     }
 
     // For commands.

@@ -1,5 +1,6 @@
 package org.bellwether.resp.connection;
 
+import org.bellwether.resp.session.Flushes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -44,6 +45,7 @@ final class StartedRequest implements RespRequest {
     private final boolean isPoppingExec;
     /// Null unless this is an `EXEC`. A large one must not keep a second copy of its arguments.
     private final @Nullable List<ParsedRequest> transaction;
+    private final @Nullable Flushes flushes;
     private State state = State.PLANNING;
     private boolean writes;
     private @Nullable StoreStep step;
@@ -89,6 +91,7 @@ final class StartedRequest implements RespRequest {
         this.transaction = received.isExec() && !session.multi().isLarge()
                 ? session.multi().queued()
                 : null;
+        this.flushes = Flushes.of(received);
         this.isWritingExec = received.isExec() && session.multi().writes();
         this.isPoppingExec = received.isExec()
                 && session.multi().queued().stream().anyMatch(parts.pops()::mayTakeJob);
@@ -290,6 +293,7 @@ final class StartedRequest implements RespRequest {
         var outcome = tracking == null ? ofStore : tracking.withoutProbe(ofStore);
         if (writes && format != ReplyFormats.VALUE) outcome = withoutValue(outcome);
         if (writes) store.order().onWriteAnswered(outcome);
+        if (flushes != null) flushes.record(outcome);
         var memory = parts.memory();
         outcome = isFinal
                 ? memory.keepWrite(received, outcome)

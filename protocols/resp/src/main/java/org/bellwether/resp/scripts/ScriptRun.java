@@ -1,5 +1,7 @@
 package org.bellwether.resp.scripts;
 
+import org.bellwether.frontend.security.AuditRecord;
+import org.bellwether.resp.session.Flushes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -61,6 +63,7 @@ final class ScriptRun implements ScriptContext {
     private final @Nullable Set<Bytes> readKeys;
     private Revision readAt = Revision.NONE;
     private List<ScriptOutput.Publication> messages = List.of();
+    private final Set<Flushes.Flush> flushes = new LinkedHashSet<>();
     private long outputBytes;
     private int database;
     /// Whether the running script must not write.
@@ -244,6 +247,8 @@ final class ScriptRun implements ScriptContext {
         var plan = planner.planInDatabase(this, arguments);
         if (access.check(plan.step()) != null) throw denied(Denial.KEYS, command, arguments);
         var outcome = perform(plan.step(), command);
+        var flush = Flushes.Flush.of(command.name(), arguments, database);
+        if (flush != null && outcome instanceof Outcome.Applied) flushes.add(flush);
         if (readKeys != null && plan.step() instanceof Read read
                 && outcome instanceof Outcome.Applied(var _, var at))
             track(readKeys, read, at);
@@ -316,8 +321,22 @@ final class ScriptRun implements ScriptContext {
     ScriptOutput finish(List<ScriptOutput.CallReply> replies) {
         memory.setOutputBytes(0);
         memory.requireRoomForReply(outputBytes);
+        if (!flushes.isEmpty()) withLoop(() -> {
+            recordFlushes();
+            return null;
+        });
         return new ScriptOutput.Finished(replies,
                 readKeys == null ? List.of() : List.copyOf(readKeys), readAt);
+    }
+
+    /// Only the leader knows what a script has called, and does not know yet whether it commits.
+    private void recordFlushes() {
+        if (host.security().settings() == null) return;
+        for (var each : flushes) {
+            host.security().audit().addFlush(new AuditRecord(user, null, each.command(),
+                    each.databases() + " in a script", AuditRecord.UNKNOWN),
+                    host.store().node().appliedIndex());
+        }
     }
 
     // The context of commands.

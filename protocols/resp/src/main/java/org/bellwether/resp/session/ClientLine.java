@@ -30,8 +30,12 @@ public final class ClientLine {
                 + redirect(session) + " resp=" + (connection.isResp3() ? 3 : 2) + " lib-name="
                 + session.client().library() + " lib-ver=" + session.client().libraryVersion()
                 + " tot-net-in=" + totals.receivedBytes + " tot-net-out=" + totals.sentBytes
-                + " tot-cmds=" + totals.commands
-                + "\n";
+                + " tot-cmds=" + totals.commands + password(session) + "\n";
+    }
+
+    private static String password(Session session) {
+        var id = session.auth().login().passwordId();
+        return id.isEmpty() ? "" : " password-id=" + id;
     }
 
     private static String flags(Session session) {

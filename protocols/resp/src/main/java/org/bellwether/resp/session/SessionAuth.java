@@ -1,5 +1,6 @@
 package org.bellwether.resp.session;
 
+import org.bellwether.frontend.connections.ClientPort;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.util.concurrent.Ticker;
@@ -25,6 +26,7 @@ public final class SessionAuth {
 
     private final PortLogins port;
     private final RedisStore store;
+    private final ClientPort<?> clients;
     private final SessionConnection connection;
     private final Ticker clock;
     private Login login;
@@ -34,9 +36,10 @@ public final class SessionAuth {
     /// Whether the client has sent a request of `OpenSentinel`, and so may stay without a login.
     private boolean usesOpenSentinel;
 
-    SessionAuth(PortLogins port, RedisStore store, SessionConnection connection, Ticker clock) {
-        this.port = port;
-        this.store = store;
+    SessionAuth(RespPortState server, SessionConnection connection, Ticker clock) {
+        this.port = server.logins();
+        this.store = server.store();
+        this.clients = server.clientPort();
         this.clock = clock;
         this.strangerSinceNanos = clock.nanoTime();
         this.connection = connection;
@@ -123,20 +126,32 @@ public final class SessionAuth {
         if (atOnce != null && port.config().password() != null)
             port.security().recordPortLogin(from);
         if (atOnce != null || port.security().settings() == null) {
-            if (atOnce != null) setLogin(atOnce);
-            done.accept(atOnce == null ? WRONG_PASSWORD : null);
+            if (atOnce == null)
+                done.accept(WRONG_PASSWORD);
+            else
+                admit(atOnce, done);
             return;
         }
         port.security().logIn(new String(user, UTF_8), password, from, answer -> {
-            if (answer instanceof Answer.Welcome(var welcome)) setLogin(welcome);
-            done.accept(switch (answer) {
-                case Answer.Welcome _ -> null;
-                case Answer.Wrong _ -> WRONG_PASSWORD;
-                case Answer.Busy _ ->
-                    "TRYAGAIN too many passwords are being checked, or were wrong;"
-                            + " nothing happened";
-            });
+            switch (answer) {
+                case Answer.Welcome(var welcome) -> admit(welcome, done);
+                case Answer.Wrong _ -> done.accept(WRONG_PASSWORD);
+                case Answer.Busy _ -> done.accept("TRYAGAIN too many passwords are being checked,"
+                        + " or were wrong; nothing happened");
+            }
         });
+    }
+
+    private void admit(Login welcome, Consumer<@Nullable String> done) {
+        var user = welcome.user();
+        if (user.equals(login.user()) || user.isEmpty()
+                || clients.admitsLogin(user)) {
+            setLogin(welcome);
+            done.accept(null);
+        } else {
+            done.accept("ERR max number of clients reached for this user");
+            connection.endAfterThis();
+        }
     }
 
     /// Checks the password of this port. Takes as long for each password.

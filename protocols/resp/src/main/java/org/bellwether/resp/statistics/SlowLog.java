@@ -30,8 +30,9 @@ public final class SlowLog {
     private long slowestInThisSecond;
 
     /// @param client its address
+    /// @param user   empty if the client has none
     public record Entry(long id, long epochSeconds, long micros, List<String> arguments,
-            String client, String clientName) {
+            String client, String clientName, String user) {
         long bytes() {
             return OBJECT_BYTES + client.length() + clientName.length()
                     + arguments.stream().mapToLong(each -> OBJECT_BYTES + each.length()).sum();
@@ -50,12 +51,13 @@ public final class SlowLog {
                 && (inThisSecond < PER_SECOND_MAX || micros > slowestInThisSecond);
     }
 
-    public void add(long micros, Arguments arguments, String client, String clientName) {
+    public void add(long micros, Arguments arguments, String client, String clientName,
+            String user) {
         inThisSecond++;
         slowestInThisSecond = Math.max(slowestInThisSecond, micros);
         entries.addFirst(new Entry(nextId++, Instant.now().getEpochSecond(), micros,
                 ShownArguments.of(arguments, ARGUMENTS_MAX, ARGUMENT_BYTES_MAX), client,
-                clientName));
+                clientName, user));
         bytes += entries.getFirst().bytes();
         trim();
     }

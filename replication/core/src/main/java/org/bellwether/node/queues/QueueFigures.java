@@ -35,6 +35,11 @@ public record QueueFigures(int database, Bytes key, String type, long length, in
         return expectsWorkers || pops >= REGULAR_POPS;
     }
 
+    /// Whether more jobs wait than a list of replies has, perhaps without any worker so far.
+    public boolean hasBacklog() {
+        return length >= REGULAR_POPS;
+    }
+
     /// The mechanism that saves a job whose reply is lost with a node.
     public enum Protection {
         REDELIVERY,

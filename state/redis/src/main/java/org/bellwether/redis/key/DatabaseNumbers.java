@@ -10,7 +10,7 @@ public final class DatabaseNumbers {
     private DatabaseNumbers() {}
 
     /// @throws CommandError unless a database has the number in this argument
-    static int parse(Arguments arguments, int at) {
+    public static int parse(Arguments arguments, int at) {
         return require(smallInteger(arguments, at));
     }
 
