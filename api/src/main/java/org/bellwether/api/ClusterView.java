@@ -54,7 +54,7 @@ public record ClusterView(ClusterId id, long term, @Nullable NodeId leader, int 
     /// @param sinceLevel    upper bound for the time since the node had last applied everything that was committed;
     ///                      null if that was never observed
     /// @param sinceHeard    time since the leader last heard from the node, or since this node did if one of the two
-    ///                      is this node; null if never
+    ///                      is this node; null if never. A node that does not answer the leader counts as silent
     /// @param catchUp       null if the leader does not see the node far behind
     /// @param troubles      problems of the node that the leader has detected
     /// @param linkTroubles  problems of its links to the other voters

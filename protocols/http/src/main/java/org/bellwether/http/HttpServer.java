@@ -39,7 +39,6 @@ import org.bellwether.checks.NodeIntegrity;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.WriteQueue;
-import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.tls.TlsDetector;
 import org.bellwether.http.exchange.ConnectionLogin;
 import org.bellwether.http.exchange.Exchange;
@@ -196,7 +195,7 @@ public final class HttpServer implements FrontEnd {
         routes.add(HttpMethod.GET, "/metrics", isOpen ? RouteAccess.ANYBODY : RouteAccess.METRICS,
                 exchange -> {
                     boolean begun = page.render(exchange.headers().get(HttpHeaderNames.ACCEPT),
-                            key -> exchange.store().access().allows(Permission.READ, key),
+                            exchange.store().access(),
                             (type, text) -> exchange.answer(text.length == 0
                                     ? ProblemResponse.notReady("the metrics could not be read")
                                     : new Reply(HttpResponseStatus.OK, AsciiString.of(type),

@@ -345,8 +345,8 @@ public final class RealNode implements AutoCloseable {
         return store.read(read, Consistency.LINEARIZABLE, HANG).join();
     }
 
-    Map<String, PortUsers.Figures> users() {
-        return onLoop(() -> server.clientPort().users().figures());
+    Map<String, PortUsers.Figures> users(boolean namesUsers) {
+        return onLoop(() -> server.clientPort().users().figures(namesUsers));
     }
 
     long appliedIndex() {

@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import java.util.Set;
 import java.util.regex.Pattern;
 import static org.bellwether.resp.UsersTest.ADMIN;
 import static org.bellwether.resp.UsersTest.ANNE;
@@ -104,9 +105,10 @@ class SharedClusterTest extends NodeFixture {
         try (var anne = connect(node, "anne"); var _ = connect(node, "anne")) {
             anne.say("SET app:k v");
             anne.say("GET app:k");
-            Await.until(() -> "two logins and two commands, not " + node.users(),
-                    () -> new PortUsers.Figures(2, 4).equals(node.users().get("anne")));
-            assertFalse(node.users().containsKey("admin"));
+            Await.until(() -> "two logins and two commands, not " + node.users(true),
+                    () -> new PortUsers.Figures(2, 4).equals(node.users(true).get("anne")));
+            assertEquals(Set.of("", "anne"), node.users(true).keySet());
+            assertEquals(Set.of(""), node.users(false).keySet());
         }
     }
 

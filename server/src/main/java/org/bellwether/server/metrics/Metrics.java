@@ -1,5 +1,6 @@
 package org.bellwether.server.metrics;
 
+import org.bellwether.frontend.security.Access;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -31,7 +32,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.bellwether.api.Bytes;
 import org.bellwether.checks.SelfCheck;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.RefusedWrites;
@@ -166,12 +166,12 @@ public final class Metrics implements AutoCloseable {
     /// Renders the page in the format that the client prefers. Called on the loop.
     ///
     /// @param accept  the header `Accept`; null for none
-    /// @param mayRead whether the page may name a key
+    /// @param scraper decides which keys and users the page may name
     /// @param done    told the content type and the text on the loop; the text is empty after an error
     /// @return false if too many requests wait already; `done` is then not called
-    public boolean render(@Nullable String accept, Predicate<Bytes> mayRead,
+    public boolean render(@Nullable String accept, Access scraper,
             BiConsumer<String, byte[]> done) {
-        var samples = node.sample(mayRead);
+        var samples = node.sample(scraper);
         try {
             thread.execute(() -> {
                 var writer = writerFor(accept);

@@ -1,5 +1,8 @@
 package org.bellwether.server.metrics;
 
+import org.bellwether.frontend.connections.PortUsers;
+import org.bellwether.frontend.security.Permission;
+import org.bellwether.frontend.security.Access;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -187,7 +190,7 @@ final class NodeSampler {
         if (event.time() != null) events.merge(event.kind(), 1L, Long::sum);
     }
 
-    Samples sample(Predicate<Bytes> mayRead) {
+    Samples sample(Access scraper) {
         var samples = new Samples();
         sampleNode(samples);
         samples.gauge("bellwether_members", "Number of nodes in the membership.",
@@ -212,11 +215,16 @@ final class NodeSampler {
                 node.clocks().ownOffset().toMillis() / MILLIS);
         sampleMemory(samples, node.memory());
         sampleRedelivery(samples, node.redelivery().figures());
-        JobQueueSampler.sample(samples, node.queues().latest(), mayRead);
+        JobQueueSampler.sample(samples, node.queues().latest(),
+                key -> scraper.allows(Permission.READ, key));
         sampleBackups(samples, node.store());
         sampleHistories(samples, node.store().historyFigures());
         if (redisClients != null) RedisSampler.sample(samples, redisClients, node.store());
-        ports.forEach((protocol, port) -> samplePort(samples, protocol, port));
+        ports.forEach((protocol, port) -> {
+            samplePort(samples, protocol, port);
+            sampleUsers(samples, protocol, port.users().figures(
+                    scraper.allows(Permission.METRICS, Bytes.EMPTY)));
+        });
         refusedWrites.forEach((protocol, refused) -> samples.counter(
                 "bellwether_writes_over_limit_total",
                 "Writes and scripts of this node's clients that exceeded a limit. The log names the limit, at most once a minute.",
@@ -373,12 +381,6 @@ final class NodeSampler {
         samples.gauge("bellwether_client_memory_limit_bytes",
                 "Memory limit for requests and unread replies.",
                 port.memory().bytesMax(), "protocol", protocol);
-        port.users().figures().forEach((user, figures) -> {
-            samples.gauge("bellwether_user_connections", "Open connections of a user.",
-                    figures.connections(), "protocol", protocol, "user", user);
-            samples.counter("bellwether_user_requests_total", "Requests of a user.",
-                    figures.requests(), "protocol", protocol, "user", user);
-        });
         for (var operation : Operation.values()) {
             for (var ending : Ending.values()) {
                 samples.counter("bellwether_requests_total", "Completed requests.",
@@ -390,6 +392,16 @@ final class NodeSampler {
                     port.requests().durations(operation), "protocol", protocol, "operation",
                     label(operation));
         }
+    }
+
+    private static void sampleUsers(Samples samples, String protocol,
+            Map<String, PortUsers.Figures> users) {
+        users.forEach((user, figures) -> {
+            samples.gauge("bellwether_user_connections", "Open connections of a user.",
+                    figures.connections(), "protocol", protocol, "user", user);
+            samples.counter("bellwether_user_requests_total", "Requests of a user.",
+                    figures.requests(), "protocol", protocol, "user", user);
+        });
     }
 
     private static String label(Enum<?> value) {

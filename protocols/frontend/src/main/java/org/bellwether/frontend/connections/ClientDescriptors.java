@@ -11,7 +11,7 @@ public final class ClientDescriptors {
     /// The node itself needs fewer than this.
     private static final int OWN_MAX = 1024;
     private static final int TABLES_MAX = 512;
-    private static final int PER_PORT_MIN = 8;
+    static final int PER_PORT_MIN = 8;
 
     private final long processMax;
     private int used;

@@ -139,12 +139,19 @@ public final class ClientPort<C extends ClientConnection> {
     /// leak locks nobody else out.
     public boolean admitsLogin(String user) {
         int left = Math.min(connectionsMax - connections.size(), descriptors.left());
-        if (left >= connectionsMax() / SPARED_SHARE || connectionsMax() < SPARED_SHARE
-                || users.connectionsOf(user) <= Math.max(0, left))
+        int spared = connectionsMax() / SPARED_SHARE;
+        if (left >= spared) return true;
+        // A full port closes the other strangers.
+        if (requiresLogin.getAsBoolean())
+            left += (int) connections.stream().filter(each -> !each.hasLoggedIn()).skip(1).count();
+        if (left >= spared
+                || users.connectionsOf(user) <= Math.max(ClientDescriptors.PER_PORT_MIN, left))
             return true;
         refused++;
-        leaks.warn("refused a connection of the user '{}', who has most of the {} connections that"
-                + " {} may have; check it for a connection leak", user, connectionsMax(), clients);
+        leaks.warn(
+                "refused a connection of the user '{}', because {} have nearly {} connections, and it has many"
+                        + " of them; check it for a connection leak",
+                user, clients, connectionsMax());
         return false;
     }
 

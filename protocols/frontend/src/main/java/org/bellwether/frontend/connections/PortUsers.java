@@ -3,7 +3,6 @@ package org.bellwether.frontend.connections;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Counts the requests and the connections of one port by user. Used on the event loop.
@@ -44,7 +43,12 @@ public final class PortUsers {
         return connections.stream().filter(each -> each.user().equals(user)).count();
     }
 
-    public SortedMap<String, Figures> figures() {
+    /// @param namesUsers false for one sum, under the empty name
+    public Map<String, Figures> figures(boolean namesUsers) {
+        if (!namesUsers) {
+            return Map.of("", new Figures(connections.size(), unnamed.count
+                    + requests.values().stream().mapToLong(each -> each.count).sum()));
+        }
         var open = new HashMap<String, Integer>();
         for (var each : connections)
             open.merge(requests.containsKey(each.user()) ? each.user() : "", 1, Integer::sum);

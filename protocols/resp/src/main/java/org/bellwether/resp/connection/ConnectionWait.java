@@ -96,10 +96,10 @@ final class ConnectionWait {
         wait = Wait.ENDED;
         earlyError = null;
         boolean isEmpty = outcome instanceof Outcome.Applied(Result.Absent _, var _);
-        if (isEmpty && isFinal())
-            endWithoutReply(answered);
-        else if (isEmpty && error != null)
+        if (isEmpty && error != null)
             answered.answer(out -> out.error(error));
+        else if (isEmpty && isFinal())
+            endWithoutReply(answered);
         else
             answered.accept(outcome);
     }

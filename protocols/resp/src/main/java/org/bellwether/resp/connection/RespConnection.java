@@ -323,6 +323,8 @@ final class RespConnection implements SessionConnection {
         boolean listens = session.isListening() || session.tracking().options() != null;
         boolean missesMessages = listens && session.access() != before;
         if (!hasLoginEnded && !missesMessages && !server.logins().lacksTls(channel())) return;
+        // A worker of Celery drops a job that it cannot record.
+        if (hasLoginEnded && parts.pops().isCelery()) parts.pops().onJobAtRisk();
         session.stopListening();
         sendAway();
     }

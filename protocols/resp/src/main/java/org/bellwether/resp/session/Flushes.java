@@ -1,5 +1,6 @@
 package org.bellwether.resp.session;
 
+import org.bellwether.api.Result;
 import org.bellwether.api.Outcome;
 import org.bellwether.frontend.security.UserStore;
 import org.bellwether.redis.key.DatabaseNumbers;
@@ -12,19 +13,25 @@ import org.jspecify.annotations.Nullable;
 /// The commands of one request that delete or exchange whole databases, for the audit log.
 ///
 /// @param entryBefore a log entry that the node had applied before they were sent
-public record Flushes(UserStore user, List<Flush> commands, long entryBefore) {
+public record Flushes(UserStore user, List<Flush> commands, boolean isTransaction,
+        long entryBefore) {
     /// @param command   its name
     /// @param databases says which ones it affects
     public record Flush(String command, String databases) {
-        /// Returns null for any other command.
+        /// Returns null for any other command, or an invalid one.
         public static @Nullable Flush of(String command, Arguments arguments, int database) {
             return switch (command) {
                 case "flushall" -> new Flush(command, "all databases");
                 case "flushdb" -> new Flush(command, "database " + database);
-                case "swapdb" -> new Flush(command,
-                        "databases " + number(arguments, 1) + " and " + number(arguments, 2));
+                case "swapdb" -> swap(number(arguments, 1), number(arguments, 2));
                 default -> null;
             };
+        }
+
+        private static @Nullable Flush swap(int one, int other) {
+            return one < 0 || other < 0
+                    ? null
+                    : new Flush("swapdb", "databases " + one + " and " + other);
         }
     }
 
@@ -45,7 +52,7 @@ public record Flushes(UserStore user, List<Flush> commands, long entryBefore) {
         }
         return found.isEmpty()
                 ? null
-                : new Flushes(session.auth().store(), found,
+                : new Flushes(session.auth().store(), found, request.isExec(),
                         session.server().store().node().appliedIndex());
     }
 
@@ -59,7 +66,11 @@ public record Flushes(UserStore user, List<Flush> commands, long entryBefore) {
     }
 
     public void record(Outcome outcome) {
+        // Such a transaction has run as a script, which may have stopped at a watched key.
+        var known = isTransaction && outcome instanceof Outcome.Applied(Result.Output _, var _)
+                ? new Outcome.Unknown("only the script's reply tells")
+                : outcome;
         for (var each : commands)
-            user.recordFlush(each.command, each.databases, entryBefore, outcome);
+            user.recordFlush(each.command, each.databases, entryBefore, known);
     }
 }
