@@ -67,9 +67,11 @@ final class StalledLogScenarios {
         long shared = cluster.raft(former).commitIndex();
         cluster.isolate(former);
         var _ = cluster.send(former, PUT);
-        int leader = cluster.awaitLeaderBut(former);
-        cluster.expect("a lost entry is synced", cluster.raft(former).syncedIndex() > shared);
+        cluster.await("a lost entry is synced", () -> cluster.raft(former).syncedIndex() > shared);
         cluster.hangLog(former, ScriptedCluster.STEP_MAX);
+        // While this write hangs, its replacement is not submitted, so the reads overtake that.
+        var _ = cluster.send(former, PUT);
+        int leader = cluster.awaitLeaderBut(former);
         cluster.heal();
         cluster.await("its replacement is applied",
                 () -> cluster.invariants.appliedBy(former) > shared);
