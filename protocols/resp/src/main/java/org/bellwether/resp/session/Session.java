@@ -44,7 +44,8 @@ public final class Session implements CommandContext {
         this.tracking = new Tracking(connection, server.trackedKeys(),
                 server.store().limits().keyBytesMax());
         this.multi = new QueuedTransaction(server, connection::onTransactionEnded);
-        this.auth = new SessionAuth(server, connection,
+        this.auth = new SessionAuth(server.logins(), server.store(), server.clientPort(),
+                connection,
                 server.node().loop().ticker());
         this.reads = new SessionReads(server.store(), server.config().reads());
         this.client = new ClientIdentity(server.config());

@@ -36,10 +36,11 @@ public final class SessionAuth {
     /// Whether the client has sent a request of `OpenSentinel`, and so may stay without a login.
     private boolean usesOpenSentinel;
 
-    SessionAuth(RespPortState server, SessionConnection connection, Ticker clock) {
-        this.port = server.logins();
-        this.store = server.store();
-        this.clients = server.clientPort();
+    SessionAuth(PortLogins port, RedisStore store, ClientPort<?> clients,
+            SessionConnection connection, Ticker clock) {
+        this.port = port;
+        this.store = store;
+        this.clients = clients;
         this.clock = clock;
         this.strangerSinceNanos = clock.nanoTime();
         this.connection = connection;
