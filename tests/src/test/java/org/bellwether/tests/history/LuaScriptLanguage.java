@@ -31,6 +31,7 @@ final class LuaScriptLanguage implements ScriptLanguage {
     private static final int FORMAT = 1;
     private static final int FINISHED = 1;
     private static final int STOPPED = 3;
+    private static final int TIMED = 4;
     private static final Pattern NUMBER = Pattern.compile(":(\\d+)\r\n");
 
     private final UnaryOperator<Draft> drafts;
@@ -86,9 +87,14 @@ final class LuaScriptLanguage implements ScriptLanguage {
     @Override
     public int valueRead(SingleKeyScript script, Bytes output) {
         var in = new FieldReader(output.array());
+        if (in.u8() != FORMAT || in.u8() != TIMED)
+            throw new IllegalArgumentException(output.toString());
+        // The time, and the revisions before and after the script.
+        in.i64();
+        in.revision();
+        in.revision();
         boolean isStopped = script.end() == ScriptEnd.IS_STOPPED;
-        if (in.u8() != FORMAT || in.u8() != (isStopped ? STOPPED : FINISHED)
-                || (!isStopped && in.i32() != 1))
+        if (in.u8() != (isStopped ? STOPPED : FINISHED) || (!isStopped && in.i32() != 1))
             throw new IllegalArgumentException(output.toString());
         var reply = in.text();
         var expected = switch (script.end()) {
