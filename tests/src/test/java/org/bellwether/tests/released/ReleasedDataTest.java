@@ -98,7 +98,7 @@ class ReleasedDataTest {
 
     @Test
     @Tag("integration")
-    void newSettingsOfAClusterFileWaitForTheUpgrade_andTheOthersDoNot() throws Exception {
+    void clusterFileWithNewerSettingsAppliesToOldData() throws Exception {
         ReleasedFiles.unzip(OldRelease.V0_3_0, "memory", dir);
         var file = Files.writeString(dir.resolve("cluster.conf"),
                 "[settings]\nredeliver-prefixes = jobs:");
@@ -107,15 +107,11 @@ class ReleasedDataTest {
                 "--resp", resp.toString(), "--cluster-file", file.toString())) {
             Await.until(node::text, () -> node.text().contains("applied the cluster file"));
 
+            Await.until(node::text, () -> setting("redeliver-prefixes").equals("jobs:"));
             Files.writeString(file, "[settings]\nredeliver-all = yes\ntimeout = 900");
-            Await.until(node::text, () -> node.text().contains("bell upgrade`"));
             Await.until(node::text, () -> setting("timeout").equals("900"));
-            assertEquals("jobs:", setting("redeliver-prefixes"));
-
-            Typed.run(Exit.OK, "upgrade", "--node", http.toString());
-            Await.until(node::text, () -> node.text().contains("the cluster file is in effect"));
-            assertEquals("yes", setting("redeliver-all"));
-            assertEquals("", setting("redeliver-prefixes"));
+            Await.until(node::text, () -> setting("redeliver-all").equals("yes")
+                    && setting("redeliver-prefixes").isEmpty());
         }
     }
 
