@@ -136,7 +136,7 @@ public final class ClientPort<C extends ClientConnection> {
 
     /// Whether a connection may log in as this user; if not, the caller closes it. The last
     /// twentieth of the connections is for users who have fewer than are left, so that one user's
-    /// leak locks nobody else out.
+    /// leak leaves room for the others.
     public boolean admitsLogin(String user) {
         int left = Math.min(connectionsMax - connections.size(), descriptors.left());
         int spared = connectionsMax() / SPARED_SHARE;
