@@ -11,7 +11,7 @@ let Figures;
 
 /**
  * @typedef {{connections: !Object<string, number>, commands: !Array<{name: string, calls: number, us: number, failed: number}>,
- *     slow: !Array<{time: number, us: number, client: string}>,
+ *     slow: !Array<{time: number, us: number, client: string, user: string}>,
  *     clients: !Array<{address: string, name: string, user: string, library: string, command: string, idle_ms: number}>}}
  */
 let Activity;
