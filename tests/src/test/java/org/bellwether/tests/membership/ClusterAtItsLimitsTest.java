@@ -1,5 +1,7 @@
 package org.bellwether.tests.membership;
 
+import java.io.IOException;
+import java.nio.file.StandardCopyOption;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -69,7 +71,7 @@ class ClusterAtItsLimitsTest {
                 http(1).toString(), "--peer", peer(1).toString(), "--storage", "memory");
         Typed.run(Exit.OK, "recover", "--force", "--dir", directory("first"));
 
-        try (var first = start("first"); var second = join(2, 1)) {
+        try (var first = startWithNewCa("first"); var second = join(2, 1)) {
             second.awaitLine(name(2) + " has caught up");
             for (int node = 4; node <= NODES; node++) {
                 // Nothing connects to the HTTP address of a node that never runs.
@@ -156,6 +158,15 @@ class ClusterAtItsLimitsTest {
 
     private Server start(String directory) throws StartException {
         return LocalServers.startExisting(config(directory));
+    }
+
+    /// A backup without encryption lacks the key of its CA.
+    private Server startWithNewCa(String directory) throws StartException, IOException {
+        var node = start(directory);
+        var ca = dir.resolve(directory).resolve("ca.pem");
+        Await.until("the new CA", () -> Files.exists(ca));
+        Files.copy(ca, dir.resolve("ca.pem"), StandardCopyOption.REPLACE_EXISTING);
+        return node;
     }
 
     private ServerConfig config(String directory) {

@@ -229,7 +229,7 @@ class GrowAndShrinkTest {
 
     /// As if the disk of the log was not mounted, and the node is started with its usual command.
     @Test
-    void nodeWithoutItsLogIsRefused(@TempDir Path dir) throws Exception {
+    void nodeWithoutItsLogJoinsAsANewNode(@TempDir Path dir) throws Exception {
         try (var cluster = new TestCluster(dir, 1, 2)) {
             var first = cluster.http(1).toString();
             // Then n1 can remove n2 without its vote.
@@ -240,21 +240,14 @@ class GrowAndShrinkTest {
             cluster.kill(2);
 
             delete(cluster.directory(2).resolve("log"));
-            assertEquals(Exit.USAGE, expectRefusal(cluster, 2,
-                    "holds the data of a node, and no log; nothing was changed"));
-            delete(cluster.directory(2).resolve("tables"));
-            cluster.join(2, "n2").awaitLine("serving n2");
+            var healed = cluster.join(2, "n2");
+            healed.awaitLine("serving n2");
+            assertTrue(healed.text().contains("holds the data of a node, and no log"),
+                    healed::text);
             cluster.admit(2);
             assertNotEquals(old, row(cluster, 1, "n2").id());
             cluster.awaitLevel();
         }
-    }
-
-    private static int expectRefusal(TestCluster cluster, int node, String why) {
-        var process = cluster.join(node, "n" + node);
-        int exit = cluster.awaitExit(node);
-        assertTrue(process.text().contains(why), process::text);
-        return exit;
     }
 
     /// Writes enough that a new node needs some time to catch up.
