@@ -55,7 +55,7 @@ nav:
           - 5. Migrate your data: docs/moving.md
   - Guides:
       - docs/redelivery.md
-      - docs/large-backlogs.md
+      - docs/sharing.md
       - docs/cache.md
       - docs/coordination.md
       - docs/coming-from-etcd.md

@@ -165,6 +165,17 @@ groups:
           summary: "the data at {{ $labels.instance }} exceeds maxmemory"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherovermaxmemory
 
+      # A cache stays just below its quota.
+      - alert: BellwetherQuotaNearlyFull
+        expr: >
+          max by (job, prefix, database) (bellwether_quota_used_bytes / (bellwether_quota_limit_bytes > 0))
+          > 0.9 + 0.2 * max by (job, prefix, database) (bellwether_quota_evicts)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "the quota of {{ $labels.prefix }}{{ $labels.database }} in {{ $labels.job }} is nearly used up"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherquotanearlyfull
+
       - alert: BellwetherBackupOld
         expr: >
           min by (job) (bellwether_backup_age_seconds > 0) > 1.5 * max by (job) (bellwether_backup_interval_seconds) + 600

@@ -20,13 +20,15 @@ export let Member;
 /**
  * @typedef {{term: number, leader: ?string, failures_tolerated: number, security: string, warnings: !Array<string>,
  *     members: !Array<!Member>, backup: ({age_ms: ?number, in_progress: boolean, health: string}|undefined),
+ *     quotas: (!Array<{prefix: (string|undefined), database: (number|undefined), bytes: ?number, limit: number,
+ *         evicts: boolean}>|undefined),
  *     import: ({source: (string|undefined), following: boolean, keys: (?number|undefined)}|undefined)}}
  */
 export let Cluster;
 
 /**
  * @typedef {{user: string, node: string, admin: boolean, metrics: boolean, read: !Array<!Object>, write: !Array<!Object>,
- *     token: (string|undefined)}}
+ *     database: number, token: (string|undefined)}}
  */
 export let Session;
 

@@ -1,4 +1,4 @@
-/** @fileoverview The page of the nodes, their events, backups and imports. */
+/** @fileoverview The page of the nodes, their events, backups, quotas and imports. */
 import {call, Cluster, Integrity, Member, patienceMillis, Session} from './api.js';
 import {Backups} from './backups.js';
 import {fromText} from './bytes.js';
@@ -8,7 +8,7 @@ import {clock, count, counted, duration, size} from './format.js';
 import {corruptionOf, toneOf, TROUBLES} from './health.js';
 import {Picture, roleOf} from './picture.js';
 import {Queues} from './queues.js';
-import {html, Problem, useEffect, useLoaded, useState} from './view.js';
+import {html, Problem, Table, useEffect, useLoaded, useState} from './view.js';
 
 /** @typedef {{number: number, time: ?string, kind: string, text: string}} */
 let ClusterEvent;
@@ -102,6 +102,18 @@ function Events({situation}) {
 }
 
 /** @param {{cluster: !Cluster}} props @return {*} */
+function Quotas({cluster}) {
+  return cluster.quotas && html`
+    <section>
+      <h2>Quotas</h2>
+      <${Table} columns=${['$keys', '#size', '#quota', 'when full']} empty=""
+        rows=${cluster.quotas.map(each => [each.prefix ?? `database ${each.database}`,
+          each.bytes === null ? 'counting' : size(each.bytes),
+          ...(each.limit === 0 ? ['none', ''] : [size(each.limit), each.evicts ? 'evicts' : 'rejects writes'])])} />
+    </section>`;
+}
+
+/** @param {{cluster: !Cluster}} props @return {*} */
 function Import({cluster}) {
   const state = cluster.import;
   return state?.source && html`
@@ -142,6 +154,7 @@ export function ClusterPage({cluster, isStale, session, dev}) {
     <div class="columns">
       ${session.admin && html`<${Events} situation=${[cluster.term, ...members.map(member => roleOf(member) + member.up)].join()} />`}
       <${Backups} cluster=${cluster} isAdmin=${session.admin} />
+      <${Quotas} cluster=${cluster} />
       <${Import} cluster=${cluster} />
     </div>`;
 }

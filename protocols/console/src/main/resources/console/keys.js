@@ -110,7 +110,7 @@ function Entries({place, prefix, cut, round}) {
 
 /** @param {{session: !Session, query: !Object<string, string>}} props @return {*} */
 export function KeysPage({session, query}) {
-  const /** !Place */ place = {database: Number(query['database'] ?? 0), prefix: query['prefix'] ?? '', match: query['match'] ?? '',
+  const /** !Place */ place = {database: Number(query['database'] ?? session.database), prefix: query['prefix'] ?? '', match: query['match'] ?? '',
     key: query['key'] ?? ''};
   const round = useState(0);
   const isWatching = useState(false);

@@ -602,8 +602,8 @@ public sealed interface Command extends StoreRequest
     /// program cannot be started on the data any more. The response is [Result.Done]. Only the leader accepts this command.
     record Upgrade() implements Change {}
 
-    /// Stops the [script][Program] that the leader is running, which changes nothing then. It does
-    /// not wait behind other writes. The response is [Result.Done], or [Result.Absent] if none
+    /// Stops the [script][Program] that the leader is running, which changes nothing then, and a slow
+    /// read-only script on the node that is asked. It does not wait behind other writes. The response is [Result.Done], or [Result.Absent] if none
     /// runs.
     record StopProgram() implements Change {}
 

@@ -36,7 +36,7 @@ final class PrefixList {
         for (var word : words) {
             if (word.endsWith("*"))
                 throw new IllegalArgumentException("a prefix is not a pattern: omit the *");
-            boolean isConfirmed = OTHER_NOTATION.matcher(word).find() && isRepeated(word, words);
+            boolean isConfirmed = isAmbiguous(word) && isRepeated(word, words);
             spellings.put(word, isConfirmed ? word + " " + word : word);
         }
         return String.join(" ", spellings.values());
@@ -46,12 +46,16 @@ final class PrefixList {
     static void requireUnambiguous(String text) {
         var words = Setting.words(text);
         for (var word : words) {
-            if (OTHER_NOTATION.matcher(word).find() && !isRepeated(word, words)) {
+            if (isAmbiguous(word) && !isRepeated(word, words)) {
                 throw new IllegalArgumentException("'" + Bytes.utf8(word) + "' is ambiguous:"
                         + " separate prefixes by plain spaces, without commas, quotes, brackets or"
                         + " comments. If keys do begin with this text, write it twice in a row");
             }
         }
+    }
+
+    static boolean isAmbiguous(String word) {
+        return OTHER_NOTATION.matcher(word).find();
     }
 
     private static boolean isRepeated(String word, List<String> words) {

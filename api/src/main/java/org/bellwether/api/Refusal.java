@@ -10,6 +10,10 @@ public sealed interface Refusal {
     Refusal IMPORTING = new Conflict(
             "the cluster is importing data, and takes no other writes; see `bell import status`");
 
+    /// The refusal of a write to keys that are being imported or restored.
+    Refusal IMPORTING_RANGE = new Conflict(
+            "these keys are being imported, and take no other writes; see `bell import status`");
+
     /// The condition did not hold when the command was applied.
     ///
     /// @param current the current value of the key; null if the key is absent. Its bytes are empty for a collection, and for a

@@ -18,7 +18,7 @@ public enum Setting {
     /// `CONFIG SET notify-keyspace-events`, `SLOWLOG GET`, `SLOWLOG LEN` and `SCRIPT FLUSH`:
     /// `yes` or `no`.
     ALLOW_APP_CONFIG(Effect.AT_COMMIT, "no", Setting::yesOrNo),
-    /// Whether a user with write access to all keys may run `FLUSHDB`: `yes` or `no`. A node with
+    /// Whether a user with write access to all keys of a database may run `FLUSHDB` there: `yes` or `no`. A node with
     /// `--resp-flush` always allows it.
     ALLOW_FLUSHDB(Effect.AT_COMMIT, "no", Setting::yesOrNo),
     /// Whether the password of `bell redis-server` may run `CONFIG SET` for the settings that
@@ -51,6 +51,11 @@ public enum Setting {
     MAXMEMORY_SAMPLES(Effect.AT_COMMIT, "5", text -> number(text, 1, 64)),
     /// Keyspace notifications to publish, with the same letters as in Redis; empty for none.
     NOTIFY_KEYSPACE_EVENTS(Effect.AT_ONCE, "", Setting::eventClasses),
+    /// Size limits for databases, such as `2=1gb 3=500mb`. With the limit 0, the size is only
+    /// measured.
+    QUOTA_DATABASES(Effect.AT_COMMIT, "", QuotaList::ofDatabases),
+    /// Size limits for key prefixes, such as `bull:=5gb cache:=1gb`. Each covers all databases.
+    QUOTA_PREFIXES(Effect.AT_COMMIT, "", QuotaList::ofPrefixes),
     /// The oldest server that must load the snapshots sent to `redis-cli --rdb` and to Redis
     /// replicas: one of [#RDB_FORMATS]. With the default, `redis-cli --rdb` gets `redis-7.4` if hash
     /// fields have TTLs.
@@ -153,7 +158,7 @@ public enum Setting {
         return parser.apply(text);
     }
 
-    private static String number(String text, long min, long max) {
+    static String number(String text, long min, long max) {
         if (!text.matches("0|-?[1-9][0-9]{0,18}"))
             throw new IllegalArgumentException("argument couldn't be parsed into an integer");
         var number = new BigInteger(text);
@@ -165,7 +170,7 @@ public enum Setting {
     }
 
     /// As in Redis, `1k` is 1,000 bytes and `1kb` is 1,024.
-    private static String size(String text) {
+    static String size(String text) {
         var parts = Pattern.compile("([0-9]{1,19})([kmgt]?)(b?)")
                 .matcher(text.toLowerCase(Locale.ROOT));
         if (parts.matches()) {

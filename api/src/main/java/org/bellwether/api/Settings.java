@@ -14,12 +14,14 @@ public record Settings(SortedMap<String, String> values) {
     /// The settings of a new cluster.
     public static final Settings DEFAULT = new Settings(new TreeMap<>());
     /// The name of the note of an unfinished import. While it exists, no key expires or is evicted, and
-    /// only a [NoteEdit] changes keys.
+    /// only a [NoteEdit] changes keys, unless it begins with [#RANGE].
     public static final String IMPORT = "import";
     /// The name of the note with the revision, as etcd counts, that a client has last compacted. While it
     /// exists, later changes stay in their history beyond [Setting#HISTORY_SECONDS].
     public static final String COMPACTION = "etcd-compacted";
 
+    /// Begins the note of an import that concerns only some keys.
+    public static final String RANGE = "range ";
     private static final String NOTE = "@";
     private static final String IMPORT_NOTE = NOTE + IMPORT;
 
@@ -62,9 +64,10 @@ public record Settings(SortedMap<String, String> values) {
         return new Settings(next);
     }
 
-    /// Whether there is a note [#IMPORT].
+    /// Whether a note [#IMPORT] holds all keys.
     public boolean isImporting() {
-        return !values.isEmpty() && values.containsKey(IMPORT_NOTE);
+        var note = values.isEmpty() ? null : values.get(IMPORT_NOTE);
+        return note != null && !note.startsWith(RANGE);
     }
 
     /// Whether both are equal but for their notes, and both import or neither does.

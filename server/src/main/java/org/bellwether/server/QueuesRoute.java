@@ -1,9 +1,9 @@
 package org.bellwether.server;
 
+import org.bellwether.store.KeySelection;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Locale;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.Permission;
@@ -42,12 +42,13 @@ final class QueuesRoute {
     private JsonObject describe(QueueReport.Listed report, Access access) {
         var settings = RedeliveryScope.of(node.store().settings());
         var queues = report.queues().stream()
-                .filter(queue -> access.allows(Permission.READ, queue.key())).sorted(ORDER)
+                .filter(queue -> access.in(queue.database()).allows(Permission.READ, queue.key()))
+                .sorted(ORDER)
                 .map(queue -> describe(queue).with("covered",
                         settings.covers(queue.key())
                                 || queue.protection() == Protection.REDELIVERY))
                 .toList();
-        boolean readsAllKeys = access.allowsAll(Permission.READ, Bytes.EMPTY);
+        boolean readsAllKeys = access.mayReadAll(KeySelection.ALL);
         return new JsonObject().with("queues", queues)
                 .with("step_ms", QueueFigures.HISTORY_STEP.toMillis())
                 .withPresent("omitted", readsAllKeys ? report.omitted() : null)

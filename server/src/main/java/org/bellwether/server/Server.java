@@ -148,7 +148,7 @@ public final class Server implements AutoCloseable {
                 new NodeSettings(directory.identity(), directory.joinRecord(), config.cluster(),
                         config.maintenance(), config.limits()),
                 new Platform(new NettyLoop(loop), directory.disk(), directory.background(),
-                        directory.urgent(),
+                        directory.urgent(), directory.scripts(),
                         random::nextInt, System::currentTimeMillis, Bootstrap::newId),
                 directory.log(),
                 new LocalState(new Machine(directory.storage(), RedisCommands.ALL,

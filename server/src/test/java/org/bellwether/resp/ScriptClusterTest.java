@@ -87,21 +87,22 @@ class ScriptClusterTest {
             assertEquals(1L, waiting.read());
             assertEquals(0L, first.say("EXISTS killed"));
 
-            first.send("EVAL_RO", "while true do end", "0");
+            // A read-only script stays on its node.
+            waiting.send("EVAL_RO", "while true do end", "0");
             killOnceItRuns(second, "FUNCTION KILL");
-            assertTrue(first.read().toString().startsWith("-ERR Script killed by user"));
+            assertTrue(waiting.read().toString().startsWith("-ERR Script killed by user"));
         }
     }
 
     private static void killOnceItRuns(RespClient client, String command) throws IOException {
         var reply = client.say(command);
-        while (reply.toString().startsWith("-NOTBUSY"))
+        while (reply.toString().startsWith("-NOTBUSY") && !Thread.currentThread().isInterrupted())
             reply = client.say(command);
         assertEquals("+OK", reply);
     }
 
     @Test
-    void readOnlyScriptThatIsLongOrListsKeysRunsOnTheLeader_andStillCannotWrite() throws Exception {
+    void readOnlyScriptThatIsLongOrListsKeysIsAnswered_andStillCannotWrite() throws Exception {
         moveLeadershipTo(WITHOUT_PORT);
         try (var client = connect(0)) {
             client.say("MSET listed:a 1 listed:b 2");

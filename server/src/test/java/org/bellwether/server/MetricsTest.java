@@ -1,5 +1,6 @@
 package org.bellwether.server;
 
+import org.bellwether.resp.RespClient;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -52,8 +53,12 @@ class MetricsTest {
             redis.getOutputStream().write("NONSENSE\r\n".getBytes(US_ASCII));
             assertEquals('-', redis.getInputStream().read());
         }
-        // These series begin when the leader has heard its peer.
-        for (var series : List.of("bellwether_peer_lag_bytes", "bellwether_peer_lag_seconds"))
+        try (var redis = new RespClient(nodes.resp(1))) {
+            assertEquals("+OK", redis.say("CONFIG SET quota-prefixes app:=1gb"));
+        }
+        // These series begin when the leader has heard its peer, and has counted the quota.
+        for (var series : List.of("bellwether_peer_lag_bytes", "bellwether_peer_lag_seconds",
+                "bellwether_quota_used_bytes"))
             Await.until(series, () -> get(leader(), "/metrics").body().contains(series));
     }
 

@@ -23,6 +23,8 @@ enum ClientKind {
     COLLECTIONS,
     /// See `CacheClients`.
     CACHE,
+    /// See `QuotaClients`.
+    QUOTAS,
     /// See `FailoverClients`.
     FAILOVER,
     /// See `TxnClients` and `LeaseClients`.
@@ -42,6 +44,7 @@ enum ClientKind {
     private static final int MIXED_PIPELINE_SEEDS = 3;
     private static final int SHORT_PATIENCE_SEEDS = 5 * MIXED_PIPELINE_SEEDS;
     private static final int MIXED_SEEDS = 19;
+    private static final int QUOTA_SEEDS = 13;
 
     /// Returns the clients of a run.
     static Set<ClientKind> of(long seed, SimulationPlan plan) {
@@ -60,6 +63,8 @@ enum ClientKind {
         } else if (Math.floorMod(seed, CACHE_SEEDS) == 3) {
             kinds.add(CACHE);
         } else {
+            if (scenario == null && isNewest && Math.floorMod(seed, QUOTA_SEEDS) >= 11)
+                kinds.add(QUOTAS);
             if (Math.floorMod(seed, FAILOVER_SEEDS) == 0) kinds.add(FAILOVER);
             if (Math.floorMod(seed, MIXED_PIPELINE_SEEDS) == 1) kinds.add(MIXED_PIPELINES);
             if (Math.floorMod(seed, SHORT_PATIENCE_SEEDS) == 1) kinds.add(SHORT_PATIENCE);

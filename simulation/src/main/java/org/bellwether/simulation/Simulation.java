@@ -1,5 +1,6 @@
 package org.bellwether.simulation;
 
+import org.bellwether.simulation.clients.QuotaClients;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -83,6 +84,7 @@ public final class Simulation {
     private final @Nullable ScriptWorkload scriptWorkload;
     private final @Nullable CollectionClients collectionClients;
     private final @Nullable CacheClients cacheClients;
+    private final @Nullable QuotaClients quotaClients;
     private final @Nullable FailoverClients failoverClients;
     private final @Nullable MixedPipelines mixedPipelines;
     private final @Nullable TxnClients txnClients;
@@ -187,6 +189,9 @@ public final class Simulation {
         this.jobClients = hasJobs ? new JobClients(world, chance.split(), nodes, isHealthy) : null;
         this.scripted = new ScriptedCluster(site, nodes, chance.split(), corruption,
                 new ScriptedCluster.DirectedClients(workload, jobClients));
+        this.quotaClients = has(ClientKind.QUOTAS)
+                ? new QuotaClients(world, chance.split(), nodes)
+                : null;
     }
 
     private boolean has(ClientKind kind) {
@@ -217,6 +222,7 @@ public final class Simulation {
         if (mixedPipelines != null) mixedPipelines.stop();
         if (scriptWorkload != null) scriptWorkload.stop();
         if (cacheClients != null) cacheClients.stop();
+        if (quotaClients != null) quotaClients.stop();
         if (txnClients != null) txnClients.stop();
         if (leaseClients != null) leaseClients.stop();
         if (collectionClients != null) collectionClients.stop();
@@ -240,6 +246,7 @@ public final class Simulation {
         if (mixedPipelines != null) mixedPipelines.start();
         if (scriptWorkload != null) scriptWorkload.start();
         if (cacheClients != null) cacheClients.start();
+        if (quotaClients != null) quotaClients.start();
         if (txnClients != null) txnClients.start();
         if (leaseClients != null) leaseClients.start();
         if (jobClients != null) jobClients.start();

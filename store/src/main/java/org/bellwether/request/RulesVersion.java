@@ -39,7 +39,7 @@ public final class RulesVersion {
     public static final int V9 = 9;
     /// `redeliver-auto` is on by default. A forward says when its clients were last seen, and a
     /// leader says when it has had no space for a worker's write. Backups that are not encrypted lack the
-    /// keys of the CAs.
+    /// keys of the CAs. The row of a large collection has its size, for quotas.
     public static final int V10 = 10;
     /// The version of the previous release, and the oldest in which this program serves clients.
     public static final int FLOOR = V9;

@@ -1,5 +1,6 @@
 package org.bellwether.store;
 
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Step;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -18,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// Used only by the thread of [ProgramRunner#run], until that returns. Each method may end the run
 /// with an exception of the store, which the script must let pass: its changes are dropped then.
 public interface Draft {
+    /// The outcome of a script that a [Command.StopProgram] has ended.
+    Outcome KILLED = new Outcome.Refused(
+            new Refusal.Rejected("ERR Script killed by user with SCRIPT KILL..."));
+
     /// Performs a command or a read at once.
     ///
     /// @return [Outcome.Applied] or [Outcome.Refused]. A [Read.Program] cannot write, and the writes

@@ -24,6 +24,12 @@ public interface KeyStatistics {
     /// @param next where the search continues; null at the end of the database
     record Largest(List<KeySize> largest, long keys, @Nullable Bytes next) {}
 
+    /// The size of the keys that have a quota.
+    ///
+    /// @param isCounted false while the node counts them; the size is too low until then
+    /// @param evicts    whether the eviction policy covers these keys, and not only a part of their names
+    record QuotaUse(Quota quota, long bytes, boolean isCounted, boolean evicts) {}
+
     /// Receives the keys that requests name.
     interface Observer {
         /// Must return at once.
@@ -34,6 +40,9 @@ public interface KeyStatistics {
     /// background; from then on each write updates the figures.
     @Nullable
     Usage usage();
+
+    /// Returns the figures for each quota.
+    List<QuotaUse> quotas();
 
     /// Returns how many keys this node has removed since its start because they were evicted.
     long evictedKeys();

@@ -180,7 +180,9 @@ final class RestorePlanner {
         if (closest == null) return message;
         if (listing.endOfLogAfter(closest.lastIndex()) < all.end().index())
             return message + "\n" + advice();
-        return message + ". Omit " + (at == null ? "--at-entry" : "--at") + " for the latest";
+        return message
+                + ". A running cluster uploads its log within seconds, so try again, or omit "
+                + (at == null ? "--at-entry" : "--at") + " for the latest";
     }
 
     /// The right key comes before the advice of an earlier time, which gives up writes.

@@ -1,5 +1,6 @@
 package org.bellwether.archive.exporting;
 
+import org.bellwether.store.KeySelection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class ChangeSender {
     /// Completes a snapshot whose format has no dates for fields.
     void sendFieldDates(Moment moment) {
         var values = new ValueDifference(format, _ -> true, this::add, this::addNewer);
-        moment.forEach((inDatabase, key, value) -> {
+        moment.forEach(KeySelection.ALL, (inDatabase, key, value) -> {
             database = inDatabase;
             if (value.hasFieldDates()) values.addDates(key, value);
         });
@@ -63,7 +64,7 @@ final class ChangeSender {
             for (var rowKey : rowKeys)
                 sendKey(values, rowKey, base, after);
         } else {
-            after.forEach((inDatabase, key, _) -> sendKey(values,
+            after.forEach(KeySelection.ALL, (inDatabase, key, _) -> sendKey(values,
                     after.catalog().rowKey(inDatabase, key), base, after));
             if (base != null) sendRemovals(values, base, after);
         }
@@ -91,7 +92,7 @@ final class ChangeSender {
     }
 
     private void sendRemovals(ValueDifference values, Moment before, Moment after) {
-        before.forEach((inDatabase, key, _) -> {
+        before.forEach(KeySelection.ALL, (inDatabase, key, _) -> {
             var rowKey = before.catalog().rowKey(inDatabase, key);
             if (after.valueIn(rowKey) == null) sendKey(values, rowKey, before, after);
         });

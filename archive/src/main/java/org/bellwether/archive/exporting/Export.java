@@ -1,5 +1,6 @@
 package org.bellwether.archive.exporting;
 
+import org.bellwether.store.KeySelection;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.EOFException;
@@ -47,10 +48,11 @@ public final class Export implements AutoCloseable {
     /// @param stream    the ID for a client that has sent `PSYNC`; null after `SYNC`
     /// @param knowsMark whether it takes a snapshot of unknown length, which ends with a mark
     /// @param follows   whether it wants the changes
-    /// @param only      the one key that it wants; null for all
+    /// @param keys      that it wants
+    /// @param only      the one key that it wants; null for all of those
     public record Request(String client, @Nullable RdbFormat format, @Nullable String stream,
             boolean knowsMark,
-            boolean follows, @Nullable OneKey only) {}
+            boolean follows, KeySelection keys, @Nullable OneKey only) {}
 
     public record OneKey(int database, Bytes key) {}
 
@@ -166,7 +168,8 @@ public final class Export implements AutoCloseable {
     private RdbFormat formatFor(Moment moment) {
         return request.format != null
                 ? request.format
-                : new RdbSnapshot(moment).losslessFrom(RdbFormat.REDIS_7_0, this::keepWaiting);
+                : new RdbSnapshot(moment, request.keys).losslessFrom(RdbFormat.REDIS_7_0,
+                        this::keepWaiting);
     }
 
     /// Empty lines tell the client to wait.
@@ -201,7 +204,7 @@ public final class Export implements AutoCloseable {
         var file = new RdbFileWriter(format, parts);
         var only = request.only;
         if (only == null) {
-            new RdbSnapshot(moment).writeTo(file);
+            new RdbSnapshot(moment, request.keys).writeTo(file);
         } else {
             var value = moment.valueIn(moment.catalog().rowKey(only.database, only.key));
             if (value != null) file.writeKey(only.database, only.key, value);

@@ -1,5 +1,8 @@
 package org.bellwether.archive.exporting;
 
+import org.bellwether.archive.importing.ImportState;
+import org.bellwether.api.Settings;
+import org.bellwether.store.KeySelection;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -47,9 +50,11 @@ public final class Exports {
         var moments = new Moments(loop, watches.get(), functions);
         return CompletableFuture.runAsync(() -> {
             try (var moment = onlyMomentOf(moments)) {
-                if (moment.catalog().settings().isImporting())
+                var settings = moment.catalog().settings();
+                if (settings.isImporting() || ImportState.parse(settings.note(Settings.IMPORT))
+                        .isIncompleteIn(KeySelection.ALL))
                     throw new IOException("an import is unfinished, so the cluster may lack keys");
-                task.run(new RdbSnapshot(moment));
+                task.run(new RdbSnapshot(moment, KeySelection.ALL));
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }

@@ -1,9 +1,9 @@
 package org.bellwether.archive.exporting;
 
+import org.bellwether.store.KeySelection;
 import java.util.function.Predicate;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.Keyspace;
@@ -27,11 +27,10 @@ record Moment(KeyView keys, Keyspace keyspace, WrittenRows written,
         return keys.catalog();
     }
 
-    /// Visits the keys of all databases, expired ones too.
-    void forEach(KeyVisitor visitor) {
-        for (int i = 0; i < Limits.DATABASES; i++) {
-            int database = i;
-            keys.scanAll(database, Bytes.EMPTY, Bytes.EMPTY, (key, row) -> {
+    /// Visits expired keys too.
+    void forEach(KeySelection wanted, KeyVisitor visitor) {
+        for (int database : wanted.databases()) {
+            keys.scanAll(database, wanted.prefix(), wanted.prefix(), (key, row) -> {
                 visitor.visit(database, key, RawValue.of(keyspace, row));
                 return true;
             });
@@ -39,10 +38,11 @@ record Moment(KeyView keys, Keyspace keyspace, WrittenRows written,
     }
 
     /// Whether a key has such a value. It stops at the first one.
-    boolean hasAny(Predicate<RawValue> test) {
+    boolean hasAny(KeySelection wanted, Predicate<RawValue> test) {
         boolean[] isFound = {false};
-        for (int database = 0; database < Limits.DATABASES && !isFound[0]; database++) {
-            keys.scanAll(database, Bytes.EMPTY, Bytes.EMPTY,
+        for (int database : wanted.databases()) {
+            if (isFound[0]) break;
+            keys.scanAll(database, wanted.prefix(), wanted.prefix(),
                     (_, row) -> {
                         isFound[0] = test.test(RawValue.of(keyspace, row));
                         return !isFound[0];

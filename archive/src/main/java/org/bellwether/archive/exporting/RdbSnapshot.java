@@ -1,5 +1,12 @@
 package org.bellwether.archive.exporting;
 
+import java.util.List;
+import org.bellwether.machine.keyspace.KeyView;
+import org.bellwether.machine.keyspace.TraitsRow;
+import org.bellwether.machine.keyspace.WrittenRows;
+import org.bellwether.machine.views.ViewKeyspace;
+import org.bellwether.storage.View;
+import org.bellwether.store.KeySelection;
 import org.bellwether.redis.dump.RdbFormat;
 import java.io.IOException;
 import org.bellwether.api.Revision;
@@ -9,6 +16,7 @@ import org.bellwether.redis.dump.RdbOmission;
 /// The data of a node at one moment, for an RDB file. It is valid until its task returns.
 public final class RdbSnapshot {
     private final Moment moment;
+    private final KeySelection keys;
 
     /// Runs on a thread of its own, and may block.
     @FunctionalInterface
@@ -16,8 +24,25 @@ public final class RdbSnapshot {
         void run(RdbSnapshot snapshot) throws IOException;
     }
 
-    RdbSnapshot(Moment moment) {
+    RdbSnapshot(Moment moment, KeySelection keys) {
         this.moment = moment;
+        this.keys = keys;
+    }
+
+    /// Writes the selected keys of a view, for a cluster that is to get them back. It leaves out the keys
+    /// with a lease, which would never end there, and returns their number.
+    public static long writeUnleased(View tables, KeySelection keys, RdbFileWriter file) {
+        var keyspace = new ViewKeyspace(tables);
+        var catalog = keyspace.catalog();
+        long[] leased = {0};
+        new Moment(new KeyView(tables, catalog), keyspace, new WrittenRows(0), List.of())
+                .forEach(keys, (database, key, value) -> {
+                    if (database == 0 && TraitsRow.isLeased(catalog, tables::get, key))
+                        leased[0]++;
+                    else
+                        file.writeKey(database, key, value);
+                });
+        return leased[0];
     }
 
     public Revision revision() {
@@ -29,18 +54,19 @@ public final class RdbSnapshot {
     /// @param progress is called for each key that this reads
     public RdbFormat losslessFrom(RdbFormat oldest, Runnable progress) {
         if (oldest.hasFieldDates()) return oldest;
-        if (moment.hasAny(value -> {
+        if (moment.hasAny(keys, value -> {
             progress.run();
             return value.hasFieldDates();
         })) return RdbFormat.REDIS_7_4;
         return moment.functions().isEmpty() ? oldest : RdbFormat.REDIS_7_0;
     }
 
-    /// Writes all functions and keys, and does not finish the file.
+    /// Writes the keys, and does not finish the file. The functions come only with all keys.
     public void writeTo(RdbFileWriter file) {
-        moment.functions().forEach(file::writeFunctions);
-        moment.forEach(file::writeKey);
-        file.omit(RdbOmission.LEASES, moment.catalog().coordination().leases());
+        if (keys.isAll()) moment.functions().forEach(file::writeFunctions);
+        moment.forEach(keys, file::writeKey);
+        if (keys.reaches(0))
+            file.omit(RdbOmission.LEASES, moment.catalog().coordination().leases());
         file.omit(RdbOmission.KEPT_POPS, moment.catalog().kept().pops());
     }
 }

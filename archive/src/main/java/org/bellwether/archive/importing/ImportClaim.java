@@ -1,5 +1,7 @@
 package org.bellwether.archive.importing;
 
+import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +37,13 @@ public final class ImportClaim implements AutoCloseable {
         var found = cluster.note();
         if (isTaken ? !isOwn(found) : found.isEmpty() && !note.isEmpty())
             throw ImportException.replaced(found);
+        var state = found.isEmpty() ? null : ImportState.parse(found);
+        if (state != null && !Objects.equals(state.range(), options.range())) {
+            throw ImportException.refused("the cluster has an unfinished import of other keys, and"
+                    + " runs one at a time. That one has " + state.describeRange());
+        }
         note = found;
-        return note.isEmpty() ? null : ImportState.parse(note);
+        return state;
     }
 
     public boolean isTaken() {
@@ -52,7 +59,9 @@ public final class ImportClaim implements AutoCloseable {
     /// @param commands are a part of the same write
     /// @return false if the note has changed since the last [#read]
     public boolean take(ImportState next, List<ImportedCommand> commands, ImportWriter writer) {
-        var own = next.withStaged(List.of()).withBatch(owner + "/" + ++attempts);
+        if (options.range() != null && !isTaken) requireRanges();
+        var own = next.withRange(options.range()).withStaged(List.of())
+                .withBatch(owner + "/" + ++attempts);
         var all = new ArrayList<>(ImportState.parse(note).cleanup());
         all.addAll(commands);
         hasChanged = true;
@@ -63,14 +72,52 @@ public final class ImportClaim implements AutoCloseable {
         return true;
     }
 
-    /// Takes the claim and deletes all keys, as one write.
+    /// A node of an earlier release would take the note for one that holds all keys.
+    private void requireRanges() {
+        cluster.require("a range, which needs cluster version 10 (`bell upgrade`)",
+                node -> node.call("IMPORT", "RANGES"));
+    }
+
+    /// Replaces the state, and deletes all keys that the import is about to fill. The claim is taken.
+    public void restart(ImportState next, ImportWriter writer) {
+        writer.change(next, flushes());
+        deletePrefix(writer);
+    }
+
+    /// Returns the commands that empty the target, unless that is only a part of its databases.
+    private List<ImportedCommand> flushes() {
+        var keys = options.target();
+        if (options.addsMissing() || !keys.prefix().isEmpty()) return List.of();
+        return List.of(keys.isAll()
+                ? ImportedCommand.FLUSHALL
+                : ImportedCommand.of(keys.database(), "FLUSHDB"));
+    }
+
+    private void deletePrefix(ImportWriter writer) {
+        if (options.addsMissing() || options.target().prefix().isEmpty()) return;
+        KeyPages.ofCluster(cluster, options.target(), (database, keys) -> {
+            if (keys.isEmpty()) return;
+            writer.add(ImportedCommand.of(database,
+                    Stream.concat(Stream.of("DEL"), keys.stream()).toArray()));
+        });
+        writer.drain();
+    }
+
+    /// Takes the claim, and deletes all keys that the import is about to fill.
     ///
     /// @throws ImportException if the cluster lacks what the next keys need
     public void takeAndFlush(ImportState next, SnapshotNeeds needs, ImportWriter writer) {
-        needs.requireOf(cluster);
+        needs.requireOf(cluster, options.target());
         do {
             read();
-        } while (!take(next, List.of(ImportedCommand.FLUSHALL), writer));
+        } while (!take(next, flushes(), writer));
+        deletePrefix(writer);
+    }
+
+    /// A range that is half loaded could fill the cluster for other applications.
+    public void requireRoomInRange(SnapshotNeeds needs) {
+        if (options.range() != null && !options.addsMissing())
+            needs.requireOf(cluster, options.target());
     }
 
     /// Takes the claim for a `StagedCopy`. An unfinished import keeps its state, so that it can be
@@ -103,8 +150,16 @@ public final class ImportClaim implements AutoCloseable {
     }
 
     public void requireNoKeys() {
-        if (!cluster.keyCounts().isEmpty())
-            throw ImportException.refused("the cluster has keys; --flush deletes them all first");
+        if (options.range() == null && !cluster.keyCounts().isEmpty()) {
+            throw ImportException
+                    .refused("the cluster has keys; --flush deletes them all first. With"
+                            + " --prefix or --database, the import leaves the keys of other applications alone");
+        }
+        if (options.range() == null || options.addsMissing()) return;
+        if (KeyPages.hasAny(cluster, options.target())) {
+            throw ImportException.refused(options.target() + " has keys; --flush replaces them, and"
+                    + " --missing adds only the keys that do not exist");
+        }
     }
 
     /// Removes what is of no use after a failure: unfinished replacements, and the note of an import

@@ -1,5 +1,6 @@
 package org.bellwether.archive.importing;
 
+import org.bellwether.store.ImportedRange;
 import java.io.IOException;
 import java.io.Serial;
 import java.net.UnknownHostException;
@@ -47,17 +48,21 @@ public final class ImportException extends RuntimeException {
         return new ImportException(Kind.REFUSED, message);
     }
 
-    /// @param url of the source, without a password
-    public static ImportException otherHistory(String what, String url) {
+    public static ImportException otherHistory(String what) {
         return refused(what + " does not continue the data that the import began with: it was"
                 + " restarted or replaced, or a failover has lost writes. No key was deleted."
-                + " `bell backup FILE` saves the cluster's keys, and `bell import " + url
-                + " --flush` replaces them with the source's");
+                + " `bell backup FILE` saves the cluster's keys. To replace them with the source's,"
+                + " repeat `bell import` with all its options, and add --flush");
+    }
+
+    public static ImportException noKeys(String source, ImportedRange range) {
+        return refused(
+                "the " + source + " has no key in " + range.source() + "; nothing was changed");
     }
 
     public static ImportException otherImport() {
         return refused("the cluster has another unfinished import; see `bell import status`."
-                + " --flush deletes all keys, and begins this one");
+                + " --flush deletes its keys, and begins this one");
     }
 
     /// @param note that the other process has left

@@ -1,5 +1,7 @@
 package org.bellwether.archive.importing;
 
+import org.bellwether.store.KeySelection;
+import org.bellwether.store.ImportedRange;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -8,7 +10,6 @@ import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.archive.importing.commands.ImportedCommand;
-import org.bellwether.archive.importing.commands.KeyCommandMaker;
 import org.bellwether.archive.resp.Endpoint;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// @param isComplete whether the cluster has all keys as of the positions, or is still loading them
 /// @param positions  of the source's shards; empty until the first key is loaded
 /// @param staged     the databases that hold a `StagedCopy`
+/// @param range      null if the import holds the whole cluster
 public record ImportState(String source, List<Bytes> excluded, String batch, boolean isComplete,
-        Map<String, StreamPosition> positions, List<Integer> staged) {
+        Map<String, StreamPosition> positions, List<Integer> staged,
+        @Nullable ImportedRange range) {
     /// The name of the shard of a source that has only one.
     public static final String ONLY_SHARD = "all";
     /// In place of a stream's ID: a file is loaded, or it is staged next to the keys of clients.
@@ -87,7 +90,7 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
     /// Returns the state of an import whose first copy is not complete.
     public static ImportState loading(String source, List<Bytes> excluded,
             Map<String, StreamPosition> positions) {
-        return new ImportState(source, excluded, "", false, positions, List.of());
+        return new ImportState(source, excluded, "", false, positions, List.of(), null);
     }
 
     /// Returns the state of a cluster that has a part of a file, and no other keys.
@@ -136,7 +139,8 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
                 }
             }
         }
-        return new ImportState(source, excluded, batch, isComplete, positions, staged);
+        return new ImportState(source, excluded, batch, isComplete, positions, staged,
+                ImportedRange.inNote(note));
     }
 
     /// Returns the state of a cluster; null if it imports nothing.
@@ -169,14 +173,34 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
         for (int database = 0; database < Limits.DATABASES; database++) {
             if (staged.contains(database))
                 commands.add(ImportedCommand.of(database, "FLUSHDB"));
-            else if (!positions.isEmpty())
-                commands.add(ImportedCommand.of(database, "DEL", KeyCommandMaker.TEMPORARY_KEY));
+            else if (!positions.isEmpty() && (range == null || range.target().reaches(database)))
+                commands.add(ImportedCommand.of(database, "DEL", ImportedRange.TEMPORARY_KEY));
         }
         return commands;
     }
 
+    /// Says with which options the import goes on.
+    public String describeRange() {
+        return range == null ? "no range" : "the options " + range.asOptions();
+    }
+
+    /// Whether some of these keys are missing or old because of the import.
+    public boolean isIncompleteIn(KeySelection keys) {
+        return !source.isEmpty() && !isComplete
+                && (range == null || !range.addsMissing() && range.target().overlaps(keys));
+    }
+
     /// Says what the cluster has.
     public String contents() {
+        if (range == null) return describeCopy();
+        return "in " + range.target() + " " + (range.addsMissing()
+                ? "perhaps only some of the missing keys"
+                : isComplete
+                        ? describeCopy()
+                        : "an incomplete copy, in which keys may be missing or old");
+    }
+
+    private String describeCopy() {
         if (isStagingFile() || source.isEmpty()) return "the keys from before the import";
         if (isLoadingFile()) {
             return "an incomplete copy, which lacks keys or parts of them, and from an AOF can have"
@@ -195,23 +219,28 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
     }
 
     public ImportState completed() {
-        return new ImportState(source, excluded, batch, true, positions, staged);
+        return new ImportState(source, excluded, batch, true, positions, staged, range);
     }
 
     ImportState withBatch(String next) {
-        return new ImportState(source, excluded, next, isComplete, positions, staged);
+        return new ImportState(source, excluded, next, isComplete, positions, staged, range);
     }
 
     ImportState withPositions(Map<String, StreamPosition> next) {
-        return new ImportState(source, excluded, batch, isComplete, next, staged);
+        return new ImportState(source, excluded, batch, isComplete, next, staged, range);
     }
 
     public ImportState withStaged(List<Integer> databases) {
-        return new ImportState(source, excluded, batch, isComplete, positions, databases);
+        return new ImportState(source, excluded, batch, isComplete, positions, databases, range);
+    }
+
+    ImportState withRange(@Nullable ImportedRange next) {
+        return new ImportState(source, excluded, batch, isComplete, positions, staged, next);
     }
 
     public String toNote() {
-        var note = new StringBuilder("source " + source + "\nbatch " + batch);
+        var note = new StringBuilder((range == null ? "" : range.toLine() + "\n") + "source "
+                + source + "\nbatch " + batch);
         for (var pattern : excluded)
             note.append("\nexclude ").append(HexFormat.of().formatHex(pattern.array()));
         positions.forEach((shard, at) -> note

@@ -284,7 +284,8 @@ public final class ImportWriter {
             bytes += unit.bytes();
             if (unit.shard != null && unit.end != null) positions.put(unit.shard, unit.end);
         }
-        var next = base.withPositions(positions).withBatch(claim + "/" + ++attempts);
+        var next = base.withRange(before.range()).withPositions(positions)
+                .withBatch(claim + "/" + ++attempts);
         boolean ends = units.getLast().equals(Unit.LAST);
         if (ends) commands.addAll(next.cleanup());
         return new Batch(units, bytes, next,

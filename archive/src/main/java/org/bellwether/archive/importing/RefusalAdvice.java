@@ -21,7 +21,9 @@ public enum RefusalAdvice {
     private String ofSpace(String refusal, boolean isStaged) {
         var advice = (refusal.contains("'maxmemory'")
                 ? "Raise maxmemory"
-                : "Give the nodes more space")
+                : refusal.contains("the quota of")
+                        ? "Raise the quota"
+                        : "Give the nodes more space")
                 + ", and run the import again";
         if (!isStaged) return advice;
         return advice + ". " + switch (this) {

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Counts what an RDB file holds.
 public final class KeyCounter implements RdbFileReader.Visitor {
     public long keys;
+    /// Those among them that had expired when this counter was created.
+    public long expiredKeys;
     public long libraries;
     /// The databases that have keys.
     public final Set<Long> databases = new HashSet<>();
@@ -21,6 +23,8 @@ public final class KeyCounter implements RdbFileReader.Visitor {
     public int streamDatabase;
     /// What the node that has written the file has left out, and how often.
     public final Map<RdbOmission, Long> omissions = new EnumMap<>(RdbOmission.class);
+
+    private final long nowMillis = System.currentTimeMillis();
 
     @Override
     public Consumer<ValuePart> onKey(RdbKey key) {
@@ -31,6 +35,7 @@ public final class KeyCounter implements RdbFileReader.Visitor {
     @Override
     public void onKeyEnd(RdbKey key, @Nullable String whyUnfit) {
         keys++;
+        if (key.expiresMillis() <= nowMillis) expiredKeys++;
         databases.add(key.database());
     }
 

@@ -1,5 +1,9 @@
 package org.bellwether.cli.backup;
 
+import java.util.Objects;
+import org.bellwether.cli.moving.RangeRestore;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Model.CommandSpec;
 import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.Authority;
@@ -34,9 +38,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "restore", description = {
-        "Restores a backup file, or a point in time, into a new cluster.",
-        "The cluster has one node and a new cluster ID. Start it with `bell serve --dir DIR`. Other nodes can then join it."})
+        "Restores a backup file or a point in time, whole or in part.",
+        "With --dir, it creates a new cluster, with one node and a new cluster ID. Start it with `bell serve --dir DIR`. Other nodes can then join it.",
+        "With --prefix or --database instead, it puts that range back into the running cluster, whose other keys stay in use."})
 public final class RestoreCommand implements Runnable {
+    private static final List<String> OF_NEW_CLUSTER = List.of("--dir", "--name", "--voters",
+            "--http",
+            "--peer", "--advertise-http", "--advertise-peer", "--insecure", "--without-users",
+            "--ca-key-file", "--storage", "--hold-expiry");
+    private static final List<String> OF_RANGE = List.of("--spool", "--resp", "--node");
+
     @Parameters(paramLabel = "FILE", arity = "0..1",
             description = "The backup file, unless --from is given.")
     private @Nullable Path file;
@@ -44,7 +55,7 @@ public final class RestoreCommand implements Runnable {
     @Mixin
     private ArchiveOptions archive = new ArchiveOptions();
 
-    @Option(names = "--dir", required = true, paramLabel = "DIR",
+    @Option(names = "--dir", paramLabel = "DIR",
             description = "Data directory of the new node. It must not contain a node.")
     private Path dir = Path.of("");
 
@@ -83,8 +94,14 @@ public final class RestoreCommand implements Runnable {
             description = "Storage engine: rocksdb (the default) or memory.")
     private @Nullable StorageKind storage;
 
+    @Mixin
+    private RangeRestore range = new RangeRestore();
+    @Spec
+    private @Nullable CommandSpec spec;
+
     @Override
     public void run() {
+        requireOneTarget();
         new Listeners().add("--http", http).add("--peer", peer);
         if (archive.isGiven() == (file != null))
             throw new Failure(Exit.USAGE, "name either a backup FILE, or --from LOCATION");
@@ -94,6 +111,28 @@ public final class RestoreCommand implements Runnable {
             restoreFile(file);
         else
             restoreMoment();
+    }
+
+    private void requireOneTarget() {
+        var given = Objects.requireNonNull(spec).commandLine().getParseResult();
+        if (range.isGiven()) {
+            for (var option : OF_NEW_CLUSTER) {
+                if (!given.hasMatchedOption(option)) continue;
+                throw new Failure(Exit.USAGE,
+                        option + " is for a new cluster, but a range goes into the"
+                                + " running one");
+            }
+        } else if (given.hasMatchedOption("--dir")) {
+            for (var option : OF_RANGE) {
+                if (given.hasMatchedOption(option))
+                    throw new Failure(Exit.USAGE,
+                            option + " is for a range, but --dir creates a new cluster");
+            }
+        } else {
+            throw new Failure(Exit.USAGE,
+                    "pass --dir DIR for a new cluster, or --prefix or --database"
+                            + " to put a range back into the running one");
+        }
     }
 
     private void restoreMoment() {
@@ -117,7 +156,7 @@ public final class RestoreCommand implements Runnable {
             throw new Failure(Exit.USAGE,
                     "cannot restore " + backup + ": " + FailureReason.of(unreadable));
         } catch (StartException refused) {
-            if (isGood(backup, refused)) {
+            if (!range.isGiven() && isGood(backup, refused)) {
                 throw new Failure(Exit.UNAVAILABLE, "cannot restore into " + dir + ": "
                         + innermost(refused).getMessage() + "; the backup " + backup
                         + " is not corrupt");
@@ -127,6 +166,10 @@ public final class RestoreCommand implements Runnable {
     }
 
     private void restore(RestoreSource source, long rows) throws IOException, StartException {
+        if (range.isGiven()) {
+            range.restore(source, rows);
+            return;
+        }
         var authority = withoutUsers ? null : SecretFiles.findAuthority(caKeyFile, System.getenv());
         try (var owner = DirectoryOwner.keepOrCreate(dir)) {
             var progress = new ProgressBar("restore", rows, "rows");

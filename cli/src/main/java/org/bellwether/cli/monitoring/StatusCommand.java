@@ -99,6 +99,7 @@ public final class StatusCommand implements Runnable {
             System.out.println("memory of " + answer.node() + ": " + status.memory());
         if (status.writeLimit() != null)
             System.out.println("limit of one write: " + status.writeLimit());
+        NodeJson.objects(NodeJson.object(answer), "quotas").forEach(StatusCommand::printQuota);
         // A node without its data does not know the cluster version.
         if (corrupt.isEmpty() && status.rules() != null && !status.rules().advice().isEmpty())
             System.out.println(status.rules().advice());
@@ -111,6 +112,21 @@ public final class StatusCommand implements Runnable {
         }
         for (var warning : status.warnings())
             System.out.println("warning: " + Printable.line(warning));
+    }
+
+    private static void printQuota(Map<?, ?> quota) {
+        long bytes = NodeJson.number(quota, "bytes");
+        long limit = NodeJson.number(quota, "limit");
+        System.out.println((quota.containsKey("prefix")
+                ? "prefix " + Printable.line(NodeJson.text(quota, "prefix"))
+                : "database " + NodeJson.number(quota, "database"))
+                + " has " + (bytes < 0 ? "an unknown size so far" : megabytes(bytes))
+                + (limit == 0 ? "" : "; its quota is " + megabytes(limit))
+                + (limit > 0 && Boolean.TRUE.equals(quota.get("evicts")) ? ", with eviction" : ""));
+    }
+
+    private static String megabytes(long bytes) {
+        return "%,.1f MiB".formatted(bytes / (double) (1 << 20));
     }
 
     private static String troubles(Row row, List<MemberIntegrity> integrity) {

@@ -1,5 +1,8 @@
 package org.bellwether.cli.moving;
 
+import org.bellwether.api.Limits;
+import org.bellwether.archive.resp.ServerError;
+import org.bellwether.store.KeySelection;
 import org.bellwether.cli.client.ExportFile;
 import org.jspecify.annotations.Nullable;
 import org.bellwether.archive.resp.Endpoint;
@@ -23,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "export",
         description = {
                 "Exports a snapshot to an RDB file for Redis or Valkey.",
-                "The snapshot is consistent, and has all keys and functions."})
+                "The snapshot is consistent, and has all keys and functions, or only the keys of a range."})
 public final class ExportCommand implements Runnable {
     @Parameters(paramLabel = "FILE", description = "The RDB file. It must not exist.")
     private Path file = Path.of("");
@@ -33,6 +36,8 @@ public final class ExportCommand implements Runnable {
     private @Nullable String server;
 
     @Mixin
+    private RangeOptions range = new RangeOptions();
+    @Mixin
     private ClusterPorts cluster = new ClusterPorts();
 
     @Override
@@ -40,18 +45,23 @@ public final class ExportCommand implements Runnable {
         var format = server == null ? RdbFormat.REDIS_7_0 : ExportFile.formatFor(server);
         if (Files.exists(file))
             throw new Failure(Exit.USAGE, file + " already exists; nothing was changed");
+        var keys = range.selection(Limits.DATABASES - 1);
         var reasons = new ArrayList<String>();
         for (var port : cluster.find()) {
             try (var node = RespSocket.open(port)) {
                 var before = importOf(node);
-                var exported = ExportFile.receive(node, format, file);
+                var exported = receive(node, format, keys);
                 if (server == null
                         && exported.contents().omissions.containsKey(RdbOmission.FIELD_DATES))
-                    exported = repeatWithFieldDates(port);
+                    exported = repeatWithFieldDates(port, keys);
                 exported.report(file);
-                warnOf(before);
+                warnOf(before, keys);
                 return;
             } catch (IOException | UncheckedIOException | RdbFormatException failed) {
+                if (failed instanceof ServerError error
+                        && error.hasCode("NOPERM", "NOAUTH", "WRONGPASS"))
+                    throw new Failure(Exit.NO,
+                            "an export needs an administrator: " + failed.getMessage());
                 reasons.add(port + ": " + failed.getMessage());
             }
         }
@@ -60,12 +70,20 @@ public final class ExportCommand implements Runnable {
                 + " FILE --dir DIR --partial` saves what is readable");
     }
 
-    private ExportFile repeatWithFieldDates(Endpoint port) throws IOException {
+    private ExportFile receive(RespSocket node, RdbFormat format, KeySelection keys)
+            throws IOException {
+        if (!keys.prefix().isEmpty()) node.call("REPLCONF", "rdb-prefix", keys.prefix());
+        if (keys.database() != KeySelection.ANY_DATABASE)
+            node.call("REPLCONF", "rdb-database", keys.database());
+        return ExportFile.receive(node, format, file);
+    }
+
+    private ExportFile repeatWithFieldDates(Endpoint port, KeySelection keys) throws IOException {
         Files.delete(file);
         System.err.println("bell: hash fields have TTLs, so the file needs Redis 7.4 or later;"
                 + " for Valkey, use --for " + RdbFormat.VALKEY_9);
         try (var node = RespSocket.open(port)) {
-            return ExportFile.receive(node, RdbFormat.REDIS_7_4, file);
+            return receive(node, RdbFormat.REDIS_7_4, keys);
         }
     }
 
@@ -73,8 +91,9 @@ public final class ExportCommand implements Runnable {
         return ImportState.parse(RespSocket.text(node.call("IMPORT", "STATE")));
     }
 
-    private static void warnOf(ImportState state) {
-        if (state.source().isEmpty()) return;
+    private static void warnOf(ImportState state, KeySelection keys) {
+        var range = state.range();
+        if (state.source().isEmpty() || range != null && !range.target().overlaps(keys)) return;
         System.err.println("bell: an import is unfinished, so the file has " + state.contents()
                 + (state.staged().isEmpty()
                         ? ""

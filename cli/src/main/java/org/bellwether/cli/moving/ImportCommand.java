@@ -1,5 +1,8 @@
 package org.bellwether.cli.moving;
 
+import org.bellwether.archive.importing.ImportState;
+import org.bellwether.archive.importing.live.MissingKeysImport;
+import org.bellwether.store.KeySelection;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -29,7 +32,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(name = "import", description = {
         "Migrates data from Redis, Valkey or etcd.",
         "Copies a running server and then replicates its changes, or loads an RDB file or an AOF.",
-        "Until the import is finished, the cluster refuses other writes, and no key expires. Run the command again to resume; an incomplete initial copy starts over."},
+        "Until the import is finished, the cluster refuses other writes, and no key expires. With --prefix or --database, only that range refuses writes, and all keys keep expiring. Run the command again to resume; an incomplete initial copy starts over."},
         subcommands = {ImportCommand.Finish.class, ImportCommand.Status.class,
                 ImportCommand.Cancel.class})
 public final class ImportCommand implements Runnable {
@@ -46,7 +49,7 @@ public final class ImportCommand implements Runnable {
     private List<String> excluded = List.of();
 
     @Option(names = "--flush",
-            description = "Replace all keys in the cluster. They are deleted once the source's keys have been received and verified.")
+            description = "Replace all keys in the cluster, or in the range. They are deleted once the source's keys have been received and verified.")
     private boolean flushes;
 
     @Option(names = "--flush-first",
@@ -62,8 +65,9 @@ public final class ImportCommand implements Runnable {
     private boolean scans;
 
     @Mixin
+    private TargetOptions target = new TargetOptions();
+    @Mixin
     private SourceOptions sourceOptions = new SourceOptions();
-
     @Mixin
     private ClusterPorts cluster = new ClusterPorts();
 
@@ -76,7 +80,9 @@ public final class ImportCommand implements Runnable {
         if (acceptsPart && RedisUrl.isOne(from))
             throw new Failure(Exit.USAGE, "--partial is for files");
         flushes |= flushesFirst;
+        var range = target.range(flushes);
         if (EtcdUrl.isOne(from)) {
+            if (range != null) throw new Failure(Exit.USAGE, "a range and --missing are for Redis");
             importEtcd(EtcdUrl.parse(from));
             return;
         }
@@ -89,14 +95,19 @@ public final class ImportCommand implements Runnable {
         ImportOutput.run(output -> {
             try (var data = open(from)) {
                 if (checks)
-                    new ImportCheck(patterns, output).of(data, acceptsPart);
+                    new ImportCheck(patterns, range, output).of(data, acceptsPart);
                 else
                     FileImport.load(data, acceptsPart, flushesFirst, options(patterns), output);
             }
         });
     }
 
-    private void rejectDryRun() {
+    private void rejectOptionsOfSource() {
+        if (target.range(false) != null) {
+            throw new Failure(Exit.USAGE,
+                    "`finish` and `cancel` take no range: they end the cluster's"
+                            + " only import, which `bell import status` shows");
+        }
         if (checks)
             throw new Failure(Exit.USAGE,
                     "--check needs a source; `finish` and `cancel` have no dry run");
@@ -136,15 +147,21 @@ public final class ImportCommand implements Runnable {
     }
 
     private ImportOptions options(List<Bytes> patterns) {
-        return new ImportOptions(cluster.find(), patterns, flushes, scans, sourceOptions.spool());
+        return new ImportOptions(cluster.find(), patterns, flushes, scans, sourceOptions.spool(),
+                target.range(flushes));
     }
 
     private void importServer(RedisSource server, List<Bytes> patterns, ImportOutput output) {
         if (checks) {
-            new ImportCheck(patterns, output).of(server, scans);
+            new ImportCheck(patterns, target.range(flushes), output).of(server, scans);
             return;
         }
-        try (var live = new LiveImport(server, options(patterns), output)) {
+        var options = options(patterns);
+        if (options.addsMissing()) {
+            MissingKeysImport.copy(server, options, output);
+            return;
+        }
+        try (var live = new LiveImport(server, options, output)) {
             untilReplaced(output, live::follow);
         }
     }
@@ -172,7 +189,7 @@ public final class ImportCommand implements Runnable {
 
         @Override
         public void run() {
-            Objects.requireNonNull(parent).rejectDryRun();
+            Objects.requireNonNull(parent).rejectOptionsOfSource();
             ImportOutput.run(output -> {
                 var state = cluster.importState();
                 if (state != null && EtcdUrl.isOne(state.source())) {
@@ -192,22 +209,27 @@ public final class ImportCommand implements Runnable {
                     throw new Failure(Exit.NO, "the first copy is not complete; wait until `bell"
                             + " import` says that the cluster follows the source");
                 }
-                source.requireSwitchable(!writersAreStopped);
+                var range = state.range();
+                source.requireSwitchable(!writersAreStopped,
+                        range == null ? KeySelection.ALL : range.source());
                 var live = new LiveImport(source, new ImportOptions(ports, state.excluded(), false,
-                        false, sourceOptions.spool()), output);
+                        false, sourceOptions.spool(), range), output);
                 try (live) {
                     live.finish(!writersAreStopped);
                 } catch (ImportException failed) {
                     if (failed.kind() != ImportException.Kind.REPLACED)
                         output.say(
-                                "nothing follows the source now; `bell import URL` resumes that");
+                                "nothing follows the source now; `bell import URL"
+                                        + (range == null ? "" : " " + range.asOptions())
+                                        + "` resumes that");
                     throw failed;
                 }
                 output.say(
                         "move the clients to the cluster now: `bell connect` prints its addresses");
-                if (!state.excluded().isEmpty()) {
-                    output.say("the source has the only copy of the excluded keys, and REPLICAOF"
-                            + " there deletes them");
+                if (!state.excluded().isEmpty() || range != null) {
+                    output.say("the source has the only copy of the "
+                            + (range == null ? "excluded" : "other")
+                            + " keys, and REPLICAOF there deletes them");
                 }
             });
         }
@@ -230,18 +252,35 @@ public final class ImportCommand implements Runnable {
                 output.say(state.source().isEmpty()
                         ? "the cluster was restored with its expiry held"
                         : "the import of " + state.source() + " is unfinished");
+                if (state.range() != null) output.say("it has " + state.describeRange());
                 if (state.isComplete()) {
                     state.positions().forEach((shard, at) -> output.say("shard " + shard
                             + " is copied, and followed up to " + at.id() + " " + at.offset()));
                 } else if (!state.source().isEmpty()) {
-                    output.say("its first copy is not complete; `bell import` shows the progress");
+                    output.say(
+                            "its first copy is not complete. If its command has stopped, run that again"
+                                    + (state.source().startsWith(SavedData.RESTORE)
+                                            ? " with --at-entry " + state.source()
+                                                    .substring(SavedData.RESTORE.length())
+                                            : ""));
                 }
                 if (!state.staged().isEmpty())
                     output.say("the databases " + state.staged() + " hold parts of the next copy");
-                output.say(
-                        "nothing expires, and clients cannot write, until `bell import finish` or"
-                                + " `bell import cancel`");
+                output.say(describeHold(state));
             });
+        }
+
+        private static String describeHold(ImportState state) {
+            var range = state.range();
+            if (range != null && range.addsMissing())
+                return "it adds missing keys to " + range.target()
+                        + "; `bell import cancel` ends it";
+            return (range == null
+                    ? "nothing expires, and clients cannot write,"
+                    : "clients cannot write to " + range.target())
+                    + " until "
+                    + (state.isLoadingFile() ? "it is complete," : "`bell import finish`")
+                    + " or `bell import cancel`";
         }
     }
 
@@ -258,7 +297,7 @@ public final class ImportCommand implements Runnable {
 
         @Override
         public void run() {
-            Objects.requireNonNull(parent).rejectDryRun();
+            Objects.requireNonNull(parent).rejectOptionsOfSource();
             ImportOutput.run(output -> {
                 var state = cluster.cancelImport();
                 if (state == null)

@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
 public final class UserCommand {
     private static final String USERS = "/v1/users";
     private static final String BASE64 = "_b64";
+    private static final String DATABASES = "databases";
 
     private static String pathOf(String user) {
         return USERS + "/" + NodeClient.escape(user);
@@ -55,6 +56,9 @@ public final class UserCommand {
                 description = "Allow publishing and subscribing to the channels with this prefix. Can be repeated.")
         private List<String> channels = List.of();
 
+        @Option(names = "--database", paramLabel = "N",
+                description = "Allow only the keys of this database. Without a prefix, that is all of its keys and, without --channel, all channels. Can be repeated.")
+        private List<Integer> databases = List.of();
         @Option(names = "--metrics", description = "Allow reading /metrics.")
         private boolean metrics;
 
@@ -73,10 +77,18 @@ public final class UserCommand {
             var fields = new HashMap<String, Object>();
             if (passwordFile != null)
                 fields.put("password", PasswordFile.newPassword(passwordFile));
+            if (!databases.isEmpty() && Stream.of(prefixes, read, write).allMatch(List::isEmpty)) {
+                read = List.of("");
+                write = List.of("");
+                if (channels.isEmpty()) channels = List.of("");
+            }
             if (metrics || admin || Stream.of(prefixes, read, write, channels)
                     .anyMatch(given -> !given.isEmpty())) {
-                fields.put("rights", Map.of("read", with(read), "write", with(write), "channel",
-                        with(channels), "metrics", metrics, "admin", admin));
+                var rights = new HashMap<String, Object>(Map.of("read", with(read), "write",
+                        with(write), "channel", with(channels), "metrics", metrics, "admin",
+                        admin));
+                if (!databases.isEmpty()) rights.put(DATABASES, databases);
+                fields.put("rights", rights);
             }
             return fields;
         }
@@ -195,6 +207,10 @@ public final class UserCommand {
             permissions.forEach((right, given) -> {
                 if (Boolean.TRUE.equals(given)) words.add(right.toString());
                 var name = right.toString();
+                if (name.equals(DATABASES) && given instanceof List<?> numbers) {
+                    words.add("only in the databases " + numbers);
+                    return;
+                }
                 for (var prefix : NodeJson.texts(permissions, name)) {
                     words.add(name.replace(BASE64, "") + " " + (name.endsWith(BASE64)
                             ? Printable.line(Base64.getDecoder().decode(prefix))

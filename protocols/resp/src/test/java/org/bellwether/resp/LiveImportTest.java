@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.bellwether.store.KeySelection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -118,9 +119,10 @@ class LiveImportTest {
     void aSourceThatForbidsThePauseIsRefusedBeforeTheSwitch() throws Exception {
         source.say("ACL SETUSER default -client|pause");
         var from = redisSource();
-        var refused = assertThrows(ImportException.class, () -> from.requireSwitchable(true));
+        var refused = assertThrows(ImportException.class,
+                () -> from.requireSwitchable(true, KeySelection.ALL));
         assertTrue(String.valueOf(refused.getMessage()).contains("--writers-stopped"));
-        from.requireSwitchable(false);
+        from.requireSwitchable(false, KeySelection.ALL);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.bellwether.store.KeyStatistics;
 import org.bellwether.frontend.connections.PortUsers;
 import org.bellwether.store.NodeLimits;
 import org.bellwether.disk.HeapDisk;
@@ -347,6 +348,10 @@ public final class RealNode implements AutoCloseable {
 
     Map<String, PortUsers.Figures> users(boolean namesUsers) {
         return onLoop(() -> server.clientPort().users().figures(namesUsers));
+    }
+
+    List<KeyStatistics.QuotaUse> quotas() {
+        return onLoop(() -> Objects.requireNonNull(gate.real.statistics()).quotas());
     }
 
     long appliedIndex() {

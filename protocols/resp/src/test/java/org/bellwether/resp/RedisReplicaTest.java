@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.bellwether.store.KeySelection;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.OutputStream;
@@ -28,6 +29,7 @@ class RedisReplicaTest {
     @Test
     void isNotCaughtUpBeforeItHasTheTtlsOfFields(@TempDir Path dir) throws Exception {
         var request = new Export.Request("replica", RdbFormat.REDIS_7_0, "stream", true, true,
+                KeySelection.ALL,
                 null);
         try (var node = new RealNode(dir); var client = node.connect()) {
             client.call("HSET", "hash", "field", "value");

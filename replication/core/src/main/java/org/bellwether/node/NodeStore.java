@@ -1,5 +1,6 @@
 package org.bellwether.node;
 
+import org.bellwether.api.Result;
 import org.bellwether.store.RedisStore;
 import java.time.Duration;
 import java.util.List;
@@ -140,6 +141,10 @@ public final class NodeStore implements RedisStore, Messages, ChangeFeed {
             shutdown.leave(command, ack, deadlines.nanosAfter(timeout), reply);
         } else if (!isRunning() || shutdown.refusesWrites()) {
             reply.accept(context.notReady());
+        } else if (command instanceof Command.StopProgram && maintenance.stopScript()) {
+            // The leader may run a script too.
+            writes.add(command, ack, deadlines.nanosAfter(timeout),
+                    _ -> reply.accept(new Outcome.Applied(Result.Done.DONE, machine.revision())));
         } else if (mayBeLarge) {
             largeValues.add(command, ack, deadlines.nanosAfter(timeout), reply);
         } else {

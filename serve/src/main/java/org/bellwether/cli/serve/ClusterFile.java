@@ -1,5 +1,6 @@
 package org.bellwether.cli.serve;
 
+import org.bellwether.frontend.security.DatabaseSet;
 import java.util.LinkedHashMap;
 import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -43,7 +44,7 @@ final class ClusterFile {
             .compile("\\[\\h*(?:(settings|backups)|user\\h+(\\S+))\\h*]");
     private static final String USER = "user ";
     private static final List<String> REPEATABLE = List.of("password-file", "prefix", "read",
-            "write", "channel");
+            "write", "channel", "database");
     private static final List<String> USER_OPTIONS = Stream
             .concat(REPEATABLE.stream(), Stream.of("metrics", "admin", "enabled")).toList();
 
@@ -159,6 +160,7 @@ final class ClusterFile {
         var digests = new ArrayList<String>();
         var rules = new LinkedHashSet<Rule>();
         var flags = new HashMap<String, Boolean>();
+        var databases = new ArrayList<String>();
         forEach(section, USER_OPTIONS, (name, value) -> {
             switch (name) {
                 case "password-file" -> digests.add(digestIn(file.resolveSibling(value)));
@@ -168,6 +170,7 @@ final class ClusterFile {
                 case "read" -> rules.addAll(rulesFor(value, Permission.READ));
                 case "write" -> rules.addAll(rulesFor(value, Permission.WRITE));
                 case "channel" -> rules.addAll(rulesFor(value, Permission.CHANNEL));
+                case "database" -> databases.add(value);
                 default -> flags.put(name, new Flags().convert(value));
             }
         });
@@ -175,10 +178,19 @@ final class ClusterFile {
         if (flags.getOrDefault("metrics", false))
             rules.add(new Rule(Permission.METRICS, Bytes.EMPTY));
         if (flags.getOrDefault("admin", name.equals(InitialSecurity.ADMIN))) rules.add(Rule.ADMIN);
+        // The same as for `bell user add`.
+        if (!databases.isEmpty()
+                && rules.stream().allMatch(rule -> rule.permission() == Permission.CHANNEL)) {
+            if (rules.isEmpty()) rules.addAll(rulesFor("", Permission.CHANNEL));
+            rules.addAll(rulesFor("", Permission.READ, Permission.WRITE));
+        }
         require(users.size() < Declaration.USERS_MAX,
                 "a cluster file has at most " + Declaration.USERS_MAX + " users");
         users.add(new DeclaredUser(
-                new User(name, flags.getOrDefault("enabled", true), List.of(), List.copyOf(rules)),
+                new User(name, flags.getOrDefault("enabled", true), List.of(), List.copyOf(rules))
+                        .withDatabases(databases.isEmpty()
+                                ? DatabaseSet.ALL
+                                : DatabaseSet.parse(databases)),
                 digests));
     }
 

@@ -72,6 +72,8 @@ public record Declaration(@Nullable Integer voters, Map<Setting, String> setting
             lines.add(item + each.user().enabled());
             for (var rule : each.user().rules())
                 lines.add(item + rule.permission().name() + " " + rule.prefix().toUtf8());
+            var databases = each.user().aclRules().databases();
+            if (!databases.isAll()) lines.add(item + databases.toRule());
         }
         return PasswordHash.digest(String.join("\n", lines).getBytes(UTF_8));
     }

@@ -1,5 +1,6 @@
 package org.bellwether.server.directory;
 
+import org.bellwether.store.NodeLimits;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -54,6 +55,8 @@ public final class NodeDirectory implements AutoCloseable {
     private final Tables tables;
     private final ExecutorService background;
     private final ExecutorService urgent = newThread("urgent");
+    private final ExecutorService scripts = Executors.newSingleThreadExecutor(Thread.ofPlatform()
+            .name("read-only-script").stackSize(NodeLimits.PROGRAM_STACK_BYTES).daemon().factory());
     private final Address http;
     private final Address peer;
     private final JoinRecord joinRecord;
@@ -353,6 +356,10 @@ public final class NodeDirectory implements AutoCloseable {
         return urgent;
     }
 
+    public ExecutorService scripts() {
+        return scripts;
+    }
+
     public Storage storage() {
         return tables.storage();
     }
@@ -396,10 +403,13 @@ public final class NodeDirectory implements AutoCloseable {
         disk.shutdown();
         background.shutdown();
         urgent.shutdown();
+        scripts.shutdown();
         try {
             if (disk.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS))
                 DataDirectory.close(directory);
-            if (background.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)) tables.close();
+            if (background.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)
+                    && scripts.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS))
+                tables.close();
         } catch (IOException broken) {
             throw new UncheckedIOException("cannot release the storage engine in " + dir, broken);
         } catch (InterruptedException interrupted) {

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
-import org.bellwether.api.Bytes;
 import org.bellwether.node.queues.QueueFigures;
 import org.bellwether.node.queues.QueueFigures.Protection;
 
@@ -24,7 +23,8 @@ final class JobQueueSampler {
 
     private JobQueueSampler() {}
 
-    static void sample(Samples samples, List<QueueFigures> queues, Predicate<Bytes> mayRead) {
+    static void sample(Samples samples, List<QueueFigures> queues,
+            Predicate<QueueFigures> mayRead) {
         var named = new HashSet<List<String>>();
         var others = new ArrayList<QueueFigures>();
         for (var queue : queues) {
@@ -32,7 +32,7 @@ final class JobQueueSampler {
             var database = Integer.toString(queue.database());
             // Long keys are truncated, so two of them can have the same label.
             var key = queue.key().toString();
-            if (named.size() < NAMED_MAX && mayRead.test(queue.key())
+            if (named.size() < NAMED_MAX && mayRead.test(queue)
                     && named.add(List.of(database, key)))
                 sampleSum(samples, List.of(queue), "database", database, "key", key);
             else

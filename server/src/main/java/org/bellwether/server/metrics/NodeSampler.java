@@ -1,5 +1,6 @@
 package org.bellwether.server.metrics;
 
+import org.bellwether.store.ImportedRange;
 import org.bellwether.frontend.connections.PortUsers;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Access;
@@ -216,8 +217,9 @@ final class NodeSampler {
         sampleMemory(samples, node.memory());
         sampleRedelivery(samples, node.redelivery().figures());
         JobQueueSampler.sample(samples, node.queues().latest(),
-                key -> scraper.allows(Permission.READ, key));
+                queue -> scraper.in(queue.database()).allows(Permission.READ, queue.key()));
         sampleBackups(samples, node.store());
+        QuotaSampler.sample(samples, node.store().statistics());
         sampleHistories(samples, node.store().historyFigures());
         if (redisClients != null) RedisSampler.sample(samples, redisClients, node.store());
         ports.forEach((protocol, port) -> {
@@ -234,9 +236,10 @@ final class NodeSampler {
                 "bellwether_writes_without_space_total",
                 "Writes of this node's clients that were rejected for lack of disk space or memory.",
                 refused.countWithoutSpace(), "protocol", protocol));
+        var range = ImportedRange.in(node.store().settings());
         samples.gauge("bellwether_importing",
-                "Whether the cluster rejects writes until an import ends.",
-                node.store().settings().isImporting());
+                "Whether the cluster or a range rejects writes until an import ends.",
+                node.store().settings().isImporting() || range != null && !range.addsMissing());
         for (var cause : UnknownOutcomes.Cause.values()) {
             samples.counter("bellwether_unknown_outcomes_total",
                     "Writes through this node whose outcome is unknown.",

@@ -1,5 +1,6 @@
 package org.bellwether.server.offline;
 
+import org.bellwether.store.ImportedRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,9 +72,7 @@ public final class BackupRestore {
             ArchiveEnd lastEntry, boolean hasOtherCa) {
         /// Tells the operator where the restore has ended, which a wrong clock can move.
         public String describeLastEntry() {
-            return "the last restored entry is " + lastEntry.index() + (lastEntry.millis() == 0
-                    ? ""
-                    : ", dated " + Instant.ofEpochMilli(lastEntry.millis()));
+            return describe(lastEntry);
         }
 
         /// Whether the cluster refuses writes, as during an import.
@@ -83,11 +82,21 @@ public final class BackupRestore {
 
         /// Says how to end the hold.
         public String adviceOnHold() {
+            var range = ImportedRange.inNote(hold);
+            if (range != null) {
+                return "the backup was taken during an import into " + range.target()
+                        + ", which may lack keys; to end that import: bell import cancel";
+            }
             return (hold.equals(HELD)
                     ? ""
                     : "the backup was taken during an import, so imported keys may be missing\n")
                     + "no key expires, and writes are refused, until: bell import cancel";
         }
+    }
+
+    static String describe(ArchiveEnd last) {
+        return "the last restored entry is " + last.index()
+                + (last.millis() == 0 ? "" : ", dated " + Instant.ofEpochMilli(last.millis()));
     }
 
     /// Finds a moment of the scheduled backups. The caller closes it.
@@ -112,9 +121,20 @@ public final class BackupRestore {
     ///                        failed restore leaves nothing in the directory
     public static Restored restore(RestoreSource source, ServerConfig config, NewCluster as,
             LongConsumer progress) throws StartException {
+        return avoidingUnreadable(source, () -> attempt(source, config, as, progress));
+    }
+
+    @FunctionalInterface
+    interface Attempt<T> {
+        T run() throws StartException;
+    }
+
+    /// Repeats a failed attempt for as long as the source has other objects.
+    static <T> T avoidingUnreadable(RestoreSource source, Attempt<T> attempt)
+            throws StartException {
         while (true) {
             try {
-                return attempt(source, config, as, progress);
+                return attempt.run();
             } catch (StartException | RuntimeException failed) {
                 // Corrupt data can fail in any way before its object's last checksum is read.
                 if (!avoidUnreadable(source)) throw failed;
@@ -146,7 +166,7 @@ public final class BackupRestore {
             Position base;
             try (var tables = Tables.open(dir, config.storage())) {
                 installRows(source, tables.storage(), progress);
-                var last = replay(source, tables.storage(), as);
+                var last = replay(source, tables.storage(), as.holdsExpiry());
                 var newest = Objects.requireNonNullElse(last.membership(), old);
                 restored = adopt(founding(newest, config, as), newest.security(), tables.storage(),
                         last.entry());
@@ -242,7 +262,7 @@ public final class BackupRestore {
         }
     }
 
-    private static void installRows(RestoreSource source, Storage storage, LongConsumer progress)
+    static void installRows(RestoreSource source, Storage storage, LongConsumer progress)
             throws IOException {
         var head = source.head();
         long[] count = {0};
@@ -260,11 +280,11 @@ public final class BackupRestore {
     /// Where a replay has ended.
     ///
     /// @param membership the last among the entries, which has the users of that moment; null if there is none
-    private record Replayed(ArchiveEnd entry, @Nullable Membership membership) {}
+    record Replayed(ArchiveEnd entry, @Nullable Membership membership) {}
 
     /// Applies the entries after the backup, and sets the notes of the new cluster. It gets no schedule,
     /// so that a trial does not upload beside the original.
-    private static Replayed replay(RestoreSource source, Storage storage, NewCluster as)
+    static Replayed replay(RestoreSource source, Storage storage, boolean holdsExpiry)
             throws IOException {
         var replay = replayOn(storage);
         var memberships = new ArrayDeque<Membership>();
@@ -280,9 +300,7 @@ public final class BackupRestore {
             FoundedTables.raiseRules(storage);
             replay.configure(
                     settings -> settings.withNote(BackupNote.NAME, "").withNote(Settings.IMPORT,
-                            as.holdsExpiry() && !settings.isImporting()
-                                    ? HELD
-                                    : settings.note(Settings.IMPORT)));
+                            holdsExpiry ? heldNote(settings) : settings.note(Settings.IMPORT)));
             return new Replayed(last, memberships.peek());
         } catch (IllegalStateException | IllegalArgumentException unfit) {
             throw new IOException(
@@ -290,6 +308,12 @@ public final class BackupRestore {
                             + unfit.getMessage(),
                     unfit);
         }
+    }
+
+    /// The note of a range lets keys expire, and its import must not go on for the whole cluster.
+    private static String heldNote(Settings settings) {
+        if (settings.isImporting()) return settings.note(Settings.IMPORT);
+        return ImportedRange.in(settings) == null ? HELD : HELD + " during an import";
     }
 
     private static Restored adopt(Membership founding, SecurityRecord ofBackup, Storage storage,

@@ -21,7 +21,7 @@ class JobQueueSamplerTest {
     /// Returns the values of a metric by their label `key`.
     private static Map<String, Double> sample(String metric, List<QueueFigures> queues) {
         var samples = new Samples();
-        JobQueueSampler.sample(samples, queues, key -> !key.equals(Bytes.utf8("secret")));
+        JobQueueSampler.sample(samples, queues, queue -> !queue.key().equals(Bytes.utf8("secret")));
         return samples.families().stream().filter(family -> family.name().endsWith(metric))
                 .flatMap(family -> family.points().stream()).collect(
                         Collectors.toMap(point -> point.labels().getLast(), Samples.Point::value));

@@ -1,5 +1,6 @@
 package org.bellwether.simulation.cluster;
 
+import org.bellwether.storage.View;
 import org.bellwether.storage.DropMark;
 import java.io.IOException;
 import java.time.Duration;
@@ -561,6 +562,11 @@ public final class SimulatedNode {
 
     public boolean hasWrongTables() {
         return running != null && running.corruptible.get(CorruptibleStorage.WRONG) != null;
+    }
+
+    /// Returns a view of the tables; null if the node is down.
+    public @Nullable View view() {
+        return running == null ? null : running.corruptible.view();
     }
 
     /// The content of the tables as one number.

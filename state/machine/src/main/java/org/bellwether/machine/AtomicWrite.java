@@ -50,6 +50,7 @@ final class AtomicWrite implements Draft {
     private static final int STEP_STEPS = 20;
     /// Sending a message to the subscribers, and the memory that it takes until then.
     private static final int MESSAGE_STEPS = 100;
+    private static final List<String> MOVING_CALLS = List.of("move", "smove", "swapdb");
     private static final Outcome IMPORTING = new Outcome.Refused(Refusal.IMPORTING);
 
     private final OpenEntry entry;
@@ -67,6 +68,7 @@ final class AtomicWrite implements Draft {
     private List<Take> returns = List.of();
     private boolean hasOnlyRemoved = true;
     private boolean hasGrown;
+    private boolean hasMoved;
     private boolean isDiscarded;
     private boolean isNoted;
     /// The failure that has ended a script. Its runner may have caught or wrapped it.
@@ -102,6 +104,11 @@ final class AtomicWrite implements Draft {
         return hasGrown;
     }
 
+    /// Whether data has gone from one key or database to another.
+    boolean hasMoved() {
+        return hasMoved;
+    }
+
     /// See [OpenEntry#takes].
     List<Take> takes() {
         return takes == null ? returns : takes.takes();
@@ -123,6 +130,12 @@ final class AtomicWrite implements Draft {
                 || command.onlyRemoves());
     }
 
+    private static boolean moves(Command command) {
+        if (command instanceof Command.InDatabase it) return moves(it.command());
+        return command instanceof Command.Rename || command instanceof Command.DefinedCall(var call)
+                && MOVING_CALLS.contains(call.signature().redisName());
+    }
+
     /// @throws WorkLimitException if the write exceeds a limit
     /// @throws TurnOverException  if it has used up its budget
     Outcome perform(Command command, ProgramRunner runner) {
@@ -133,11 +146,28 @@ final class AtomicWrite implements Draft {
         execution.reportTakesTo(null);
         keyspace.limitChanges(rowsBefore + limits.rowsMax(),
                 rowBytesBefore + limits.rowBytesMax());
+        keyspace.fence().beginWrite();
         try {
-            return dispatch(command, runner);
+            var outcome = dispatch(command, runner);
+            var refusal = isDiscarded ? null : refusalByFence(command);
+            if (refusal == null) return outcome;
+            isDiscarded = true;
+            return new Outcome.Refused(refusal);
         } finally {
             keyspace.limitChanges(Integer.MAX_VALUE, Long.MAX_VALUE);
         }
+    }
+
+    /// Keys of a range that is imported still lose their leases, and get their jobs back.
+    private @Nullable Refusal refusalByFence(Command command) {
+        if (isNoted) {
+            return keyspace.fence().hasChangedForeign()
+                    ? new Refusal.Malformed("the import would change keys outside of its range")
+                    : null;
+        }
+        if (!keyspace.fence().hasChangedReserved() || command instanceof LeaseEdit) return null;
+        return command instanceof Command.DefinedCall(var call)
+                && call.signature() instanceof PopRelease ? null : Refusal.IMPORTING_RANGE;
     }
 
     private Outcome dispatch(Command command, ProgramRunner runner) {
@@ -256,6 +286,7 @@ final class AtomicWrite implements Draft {
         if (keyspace.rowWrites() != writes && (hasOnlyRemoved || !hasGrown)) {
             hasOnlyRemoved &= command.onlyRemoves();
             hasGrown |= mayGrow(command);
+            hasMoved |= !hasGrown && moves(command);
         }
         entry.onStep(command);
         // A call counts the bytes of its rows itself.

@@ -1,5 +1,9 @@
 package org.bellwether.machine;
 
+import java.util.Objects;
+import org.bellwether.api.Settings;
+import org.bellwether.store.ImportedRange;
+import org.bellwether.store.Quota;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Amendment;
@@ -133,6 +137,8 @@ public final class CommandExecutor implements RunningWrite {
     /// Evicts a key, unless it was written after the leader had chosen it.
     void evict(StoredKey chosen) {
         var key = chosen.location();
+        var range = keyspace.catalog().importedRange();
+        if (range != null && range.reserves(key.database(), key.key())) return;
         var row = keyspace.stored(key.database(), key.key());
         if (row != null && row.modified().equals(chosen.modified())
                 && keys.apply(new Mutation.Evict(key)))
@@ -233,6 +239,10 @@ public final class CommandExecutor implements RunningWrite {
     Outcome editSettings(SettingsEdit edit) {
         var before = keyspace.catalog().storedSettings();
         var after = before.with(edit);
+        if (version < RulesVersion.V10 && !Quota.allIn(after).isEmpty()) {
+            return new Outcome.Refused(new Refusal.Conflict("quotas need cluster version 10;"
+                    + " upgrade all nodes, and run `bell upgrade`"));
+        }
         if (!after.equals(before)) keys.apply(new Mutation.Configure(after));
         return reader.applied(Result.Done.DONE);
     }
@@ -259,9 +269,23 @@ public final class CommandExecutor implements RunningWrite {
             return new Outcome.Refused(new Refusal.Conflict(
                     "the cluster's note '" + edit.name() + "' was changed in the meantime"));
         }
+        var refusal = edit.name().equals(Settings.IMPORT) ? refusalOfRange(edit) : null;
+        if (refusal != null) return new Outcome.Refused(new Refusal.Malformed(refusal));
         if (!edit.value().equals(edit.expected()))
             keys.apply(new Mutation.Configure(settings.withNote(edit.name(), edit.value())));
         return reader.applied(Result.Done.DONE);
+    }
+
+    /// An import keeps its range until it ends. The program of an earlier release would drop the range
+    /// from the note, and take all keys for its own.
+    private @Nullable String refusalOfRange(NoteEdit edit) {
+        var next = ImportedRange.inNote(edit.value());
+        if (edit.value().startsWith(Settings.RANGE) && (next == null || version < RulesVersion.V10))
+            return "this range is invalid, or needs cluster version 10";
+        return edit.expected().isEmpty() || edit.value().isEmpty()
+                || Objects.equals(next, keyspace.catalog().importedRange())
+                        ? null
+                        : "an import of other keys is unfinished; `bell import cancel` ends it";
     }
 
     Outcome editScripts(ScriptEdit edit) {

@@ -20,9 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// Runs read-only scripts and tries out commands on the event loop, without changing the tables.
 public final class DryRun {
     /// Steps for finding a key and for the objects of a command.
-    private static final int KEY_STEPS = 100;
+    static final int KEY_STEPS = 100;
     /// Bytes of a value that one step copies and hashes.
     private static final int STEP_BYTES = 64;
+    static final Outcome ONLY_READS = new Outcome.Refused(
+            new Refusal.Malformed("this script may only read"));
 
     private final CommandExecutor execution;
     private final Limits readLimits;
@@ -34,7 +36,8 @@ public final class DryRun {
     ///
     /// @param steps         see [Draft#steps]
     /// @param isInterrupted whether a command was stopped halfway; the dry run is useless then
-    public record Run(Outcome outcome, long steps, boolean isInterrupted) {}
+    /// @param isStopped     whether the script has ended early, as it does at a limit of the loop
+    public record Run(Outcome outcome, long steps, boolean isInterrupted, boolean isStopped) {}
 
     DryRun(Machine machine, ChangedKeyspace keyspace, Limits limits) {
         this.execution = new CommandExecutor(keyspace, machine.calls(), limits, budget);
@@ -69,7 +72,7 @@ public final class DryRun {
             refusal = draft.refusalOf(output);
             if (refusal == null) {
                 return new Run(new Outcome.Applied(new Result.Output(output), execution.revision()),
-                        draft.steps, draft.isInterrupted);
+                        draft.steps, draft.isInterrupted, draft.isDiscarded);
             }
         } catch (RuntimeException failed) {
             // The runner may have caught or wrapped it.
@@ -77,7 +80,8 @@ public final class DryRun {
             refusal = new Refusal.Malformed("the script has failed: " + failed.getMessage());
         }
         draft.discard();
-        return new Run(new Outcome.Refused(refusal), draft.steps, draft.isInterrupted);
+        return new Run(new Outcome.Refused(refusal), draft.steps, draft.isInterrupted,
+                refusal instanceof Refusal.OverLimit);
     }
 
     private final class DryDraft implements Draft {
@@ -92,8 +96,7 @@ public final class DryRun {
         public Outcome perform(Step step) {
             if (isDiscarded) throw new IllegalStateException("the changes were discarded");
             steps += (long) KEY_STEPS * step.parts() + step.bytes() / STEP_BYTES;
-            if (!(step instanceof Read.Plain read))
-                return new Outcome.Refused(new Refusal.Malformed("this script may only read"));
+            if (!(step instanceof Read.Plain read)) return ONLY_READS;
             var refusal = read.check(readLimits);
             if (refusal != null) return new Outcome.Refused(refusal);
             usedKeys.note(step);

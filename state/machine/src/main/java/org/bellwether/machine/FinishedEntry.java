@@ -25,7 +25,7 @@ public record FinishedEntry(CommitMetadata before, RowChanges rows, Catalog cata
     /// See [RowStorage#prepare].
     FinishedEntry preparedFor(RowStorage storage) {
         var prepared = new RowChanges(storage.prepare(rows.changes()), rows.metadata(),
-                rows.deletesAll(), rows.growth());
+                rows.deletesAll(), rows.growth(), rows.prefixGrowth());
         return new FinishedEntry(before, prepared, catalog, notifier, removed, expiredKeys,
                 changingCommands);
     }

@@ -1,6 +1,5 @@
 package org.bellwether.machine;
 
-import org.bellwether.machine.tree.TreeSample;
 import org.bellwether.machine.tree.Block;
 import java.util.function.ToLongFunction;
 import java.util.ArrayList;
@@ -31,7 +30,6 @@ final class KeyReader {
     static final Outcome WRONG_TYPE = new Outcome.Refused(Refusal.WRONG_TYPE);
     /// See [Read.Inspect].
     private static final int INSPECTED_BYTES_MAX = 64;
-    private static final int SAMPLED_LEAVES = 64;
 
     private final Keyspace keyspace;
     private final CallRunner calls;
@@ -116,9 +114,7 @@ final class KeyReader {
     }
 
     private long measure(CollectionRow collection) {
-        return new TreeSample(collection.root(), id -> new Block(keyspace.block(id)),
-                SAMPLED_LEAVES)
-                .bytes();
+        return collection.bytes(id -> new Block(keyspace.block(id)));
     }
 
     private Result described(@Nullable Versioned row) {

@@ -1,5 +1,7 @@
 package org.bellwether.machine;
 
+import java.util.function.Function;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +73,7 @@ public final class Machine implements ChangeFeed {
     private final KeyReader reader;
     private final Limits limitsWithEmptyKey;
     private final RunningTotals totals = new RunningTotals();
+    private final QuotaSizes quotaSizes = new QuotaSizes();
     private final RangeIndex rangeIndex = new RangeIndex();
     private final UsedKeys usedKeys = new UsedKeys();
     private final UnreadableRows unreadable = new UnreadableRows();
@@ -207,6 +210,7 @@ public final class Machine implements ChangeFeed {
         evictedKeys += entry.notifier().evictedKeys();
         removals.addAll(entry.removed());
         totals.committed(entry.rows());
+        quotaSizes.committed(entry.rows(), entry.catalog());
         rangeIndex.committed(entry.rows(), entry.catalog());
         for (int i = 0; i < writtenRows.size(); i++)
             writtenRows.get(i).add(entry.rows());
@@ -377,6 +381,10 @@ public final class Machine implements ChangeFeed {
         return totals;
     }
 
+    public QuotaSizes quotaSizes() {
+        return quotaSizes;
+    }
+
     public UnreadableRows unreadable() {
         return unreadable;
     }
@@ -401,6 +409,7 @@ public final class Machine implements ChangeFeed {
         unreadable.tablesReplaced();
         removals = new RecentRemovals(revision());
         totals.tablesReplaced();
+        quotaSizes.tablesReplaced();
         writtenRows.forEach(WrittenRows::forget);
         // A placeholder says nothing about the cluster.
         if (storage.appliedIndex() == 0) return;
@@ -459,6 +468,17 @@ public final class Machine implements ChangeFeed {
         return () -> new KeyReader(new ViewKeyspace(view), runner, true,
                 Math.max(replyBytesMax, Limits.WRITE_BYTES_MIN))
                 .answer(0, (Read.Plain) read);
+    }
+
+    /// Like [#prepareRead], for a read-only script.
+    ///
+    /// @param budget limits its time and its memory; the result throws [TurnOverException] at its end
+    public Function<ProgramRunner, Outcome> prepareScript(View view, Bytes code, int replyBytesMax,
+            TurnBudget budget, LoopAccess loop) {
+        var runner = new CallRunner(calls, limits, Long.MAX_VALUE / 2, replyBytesMax, budget);
+        runner.setHeldBytesMax(heldBytesMax);
+        return scripts -> new ViewDraft(view, runner, replyBytesMax, budget, loop).run(scripts,
+                code);
     }
 
     long heldBytesMax() {

@@ -1,5 +1,11 @@
 package org.bellwether.machine;
 
+import java.util.Collections;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.store.KeySelection;
+import org.bellwether.store.Quota;
 import org.bellwether.store.NodeLimits;
 import java.util.Deque;
 import java.util.List;
@@ -78,6 +84,7 @@ public final class OpenEntry {
     private long scriptBytes;
     private boolean hasOnlyRemoved = true;
     private boolean hasGrown;
+    private boolean hasMoved;
     private boolean hasLeftJobs;
     private List<Take> takes = List.of();
     private @Nullable UsedKeys usedKeys;
@@ -156,6 +163,7 @@ public final class OpenEntry {
             if (write.isDiscarded()) takeBack();
             hasOnlyRemoved = write.hasOnlyRemoved();
             hasGrown = write.hasGrown();
+            hasMoved = write.hasMoved();
             hasLeftJobs = !takes.isEmpty() && exists(takes.getFirst().key());
             replyBytes += outcome.valueBytes();
             return outcome;
@@ -340,6 +348,25 @@ public final class OpenEntry {
         return hasGrown && hasChanged();
     }
 
+    /// Whether a quota may refuse the last write: it has added data, or has moved some.
+    public boolean isLimitedByQuotas() {
+        return (hasGrown || hasMoved) && hasChanged();
+    }
+
+    /// See [QuotaMeter#ofWrite].
+    public Map<Quota, Long> quotasOfWrite() {
+        return hasChanged() ? keyspace.quotas().ofWrite() : Collections.emptyMap();
+    }
+
+    /// Returns the size of some keys with the writes so far.
+    ///
+    /// @param sizeBefore returns it without this entry, for the spaces in a catalog
+    public long sizeOf(KeySelection keys, ToLongFunction<Catalog> sizeBefore) {
+        var catalog = keyspace.catalog();
+        return (keyspace.isCleared() ? 0 : sizeBefore.applyAsLong(catalog))
+                + keyspace.quotas().growth().of(keys, catalog);
+    }
+
     /// Returns what the last write has taken from queues, or has returned to them.
     public List<Take> takes() {
         return takes;
@@ -356,6 +383,7 @@ public final class OpenEntry {
         scriptBytes = 0;
         pollFinder.clear();
         workerSigns.clear();
+        keyspace.quotas().beginWrite();
     }
 
     /// Sets the memory of the running script or transaction, beside its changes.
@@ -383,6 +411,11 @@ public final class OpenEntry {
     /// Whether the last write has added mutations.
     public boolean hasChanged() {
         return bytes() > lastStart;
+    }
+
+    /// Whether a write that had changed rows was taken back, which ends the entry.
+    public boolean isSpoiled() {
+        return isSpoiled;
     }
 
     /// Whether further writes belong into the next entry.

@@ -1,22 +1,16 @@
 package org.bellwether.machine;
 
-import java.util.function.Supplier;
-import org.bellwether.store.Draft;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.View;
-import org.jspecify.annotations.Nullable;
 
 /// The thread on which the leader executes a write: the event loop, or one that borrows from it.
-public interface WriteHost {
+public interface WriteHost extends LoopAccess {
     /// Returns the rows of the [Layers].
     RowReader rows();
 
     /// Returns the budget for one write.
     TurnBudget budget();
-
-    /// See [Draft#withLoop].
-    <T extends @Nullable Object> T withLoop(Supplier<T> task);
 
     /// Returns the same rows in key order. The host closes the view.
     ///

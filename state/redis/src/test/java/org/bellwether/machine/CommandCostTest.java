@@ -55,7 +55,7 @@ class CommandCostTest {
             HSET hash N V                    | 12500 | 2.5 | 170
             ZADD zset N N                    | 26500 | 6.0 | 70
             LPUSH list V                     | 9000  | 0.2 | 160
-            XADD stream MAXLEN ~ 10000 * f V | 13000 | 0.3 | 200
+            XADD stream MAXLEN ~ 10000 * f V | 13000 | 0.4 | 200
             """)
     void writeStaysCheap(String command, int allocatedMax, double rowsMax, int logBytesMax) {
         machine.apply(1, Payload.upgrade(RulesVersion.NEWEST, NOW));

@@ -130,7 +130,8 @@ class HeldMemoryTest {
     /// The steps decide which later commands of a transaction are performed, so they are a part of the rules.
     @Test
     void replayedDumpOfAHashCountsTheStepsOfVersion4() {
-        var machine = new LeadingMachine();
+        // From version 10, the row of the hash is longer.
+        var machine = new LeadingMachine(RulesVersion.V9, LeadingMachine.START_MILLIS);
         for (int from = 0; from < 5_000; from += 1_000)
             machine.say("HSET big " + numbered("f# " + LONG, from, from + 1_000));
 

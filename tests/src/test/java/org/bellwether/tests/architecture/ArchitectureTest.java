@@ -86,7 +86,7 @@ class ArchitectureTest {
                     "com.google.protobuf.."),
             layer("server")
                     .uses("disk", "raft", "log", "storage", "rocksdb", "machine", "redis",
-                            "transport", "node", "archive", "frontend", "http", "resp")
+                            "transport", "node", "importing", "archive", "frontend", "http", "resp")
                     .libraries(JAVAX, MANAGEMENT, "jdk.jfr..", SLF4J, NETTY, "io.micrometer..",
                             "io.prometheus..", "com.fasterxml.uuid.."),
             layer("embedded").uses("frontend", "server").libraries(JAVAX),

@@ -34,7 +34,7 @@ class ManualTest {
     private static final String SECURITY = "docs/security.md";
     /// Each has a test of its own, with a secure cluster.
     private static final Set<String> GUIDES = Set.of("docs/moving.md", "docs/rdb-files.md",
-            "docs/one-address.md", "docs/job-queues.md");
+            "docs/one-address.md", "docs/job-queues.md", "docs/sharing.md");
     private static final Pattern STATUS = Pattern.compile("^curl -i .* # (\\d{3})\\b.*");
 
     @Test

@@ -1,14 +1,12 @@
 package org.bellwether.tests.redis;
 
+import org.bellwether.tests.redis.GuideApplications.Way;
 import static org.bellwether.tests.redis.GuideCluster.NODES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
@@ -29,21 +27,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JobQueuesGuideTest {
-    private static final Path PAGE = Path.of("../docs/job-queues.md");
-    private static final Path BACKLOGS = Path.of("../docs/large-backlogs.md");
-
-    enum Way {
-        HAPROXY, SENTINEL
-    }
+    private static final Path BACKLOGS = Path.of("../docs/scripts.md");
 
     private GuideCluster cluster;
-    private int requests;
+    private GuideApplications apps;
 
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
         cluster = new GuideCluster(dir);
         cluster.create();
-        cluster.follow(PAGE);
+        apps = new GuideApplications(cluster);
     }
 
     @AfterEach
@@ -60,7 +53,8 @@ class JobQueuesGuideTest {
     @CsvSource({"SIDEKIQ, HAPROXY", "SIDEKIQ, SENTINEL", "HUEY, HAPROXY", "HUEY, SENTINEL",
             "CELERY, HAPROXY", "BULLMQ, HAPROXY", "BULLMQ, SENTINEL"})
     void librarySurvivesTheLossOfEachNode(QueueLibrary library, Way way) throws Exception {
-        expectJobsDone(userOf(library), library.program(), settingsOf(library, way));
+        expectJobsDone(GuideApplications.userOf(library), library.program(),
+                apps.settingsOf(library, way));
     }
 
     @ParameterizedTest
@@ -70,22 +64,22 @@ class JobQueuesGuideTest {
                 .concat(Stream.of("sh", "-c", "while kill -0 $PPID; do \"$@\"; done", "sh"),
                         QueueLibrary.RQ.program().stream())
                 .toList();
-        expectJobsDone("rq", restarting, settingsOf(QueueLibrary.RQ, way));
+        expectJobsDone("rq", restarting, apps.settingsOf(QueueLibrary.RQ, way));
     }
 
     @Test
     void laravelSurvivesTheLossOfEachNode() throws Exception {
-        expectJobsDone("laravel", QueueLibrary.LARAVEL.program(), settingsOfLaravel());
+        expectJobsDone("laravel", QueueLibrary.LARAVEL.program(), apps.settingsOfLaravel());
     }
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "HUEY_PRIORITY")
     void workerDrainsAFullCluster_whileItsProducerIsRefused(QueueLibrary library) throws Exception {
-        var user = userOf(library);
-        var settings = settingsOf(library, Way.HAPROXY);
+        var user = GuideApplications.userOf(library);
+        var settings = apps.settingsOf(library, Way.HAPROXY);
         var producer = cluster.start(user, library.program(), "produce", settings);
         producer.awaitLine("ready");
-        var backlog = Stream.generate(() -> addJobs(producer)).limit(10).flatMap(List::stream)
+        var backlog = Stream.generate(() -> apps.addJobs(producer)).limit(10).flatMap(List::stream)
                 .toList();
         cluster.type(1, "bell config maxmemory 1");
         try {
@@ -103,13 +97,13 @@ class JobQueuesGuideTest {
     @Test
     void laravelHasItsCacheInAnotherDatabase() throws Exception {
         expectSuccess(cluster.start("laravel", QueueLibrary.LARAVEL.program(), "cache",
-                settingsOfLaravel()));
+                apps.settingsOfLaravel()));
     }
 
     @Test
     void bullMqDeletesCompletedJobsInParts() throws Exception {
         var program = QueueLibrary.BULLMQ.program();
-        var settings = settingsOfBullMq(Way.HAPROXY);
+        var settings = apps.settingsOfBullMq(Way.HAPROXY);
         var wayOut = cluster.save("way-out.js", "module.exports = async (queue) => {\n"
                 + cluster.block(BACKLOGS, "js", "queue.clean") + "};");
         expectSuccess(cluster.start("bullmq", program, "clean", settings, wayOut));
@@ -119,7 +113,7 @@ class JobQueuesGuideTest {
     void laravelMovesDueJobsInParts() throws Exception {
         var program = QueueLibrary.LARAVEL.program();
         var wayOut = "<?php\n" + cluster.block(BACKLOGS, "php", "zrangebyscore");
-        expectSuccess(cluster.start("laravel", program, "move", settingsOfLaravel(),
+        expectSuccess(cluster.start("laravel", program, "move", apps.settingsOfLaravel(),
                 cluster.save("way-out.php", wayOut)));
     }
 
@@ -127,63 +121,17 @@ class JobQueuesGuideTest {
         assertEquals(0, program.awaitExit(), program::text);
     }
 
-    /// Starts HAProxy, or returns the further lines that make a library use Sentinel.
-    private String reach(Way way, String language) throws IOException {
-        if (way == Way.SENTINEL) return cluster.block(PAGE, language, "mymaster");
-        cluster.startHaProxy();
-        return "";
-    }
-
-    private static String userOf(QueueLibrary library) {
-        return library.name().toLowerCase(Locale.ROOT);
-    }
-
-    private String settingsOf(QueueLibrary library, Way way) throws IOException {
-        return switch (library) {
-            case SIDEKIQ -> settingsOfSidekiq(way);
-            case BULLMQ -> settingsOfBullMq(way);
-            case LARAVEL -> settingsOfLaravel();
-            case CELERY -> cluster.save("celeryconfig.py",
-                    cluster.block(PAGE, "python", "celeryconfig") + reach(way, "python"));
-            case RQ -> cluster.save("settings.py",
-                    cluster.block(PAGE, "python", "Worker(") + reach(way, "python"));
-            case HUEY, HUEY_PRIORITY ->
-                cluster.save("settings.py", cluster.block(PAGE, "python", "RedisHuey")
-                        .replace("huey = ", reach(way, "python") + "huey = "));
-        };
-    }
-
-    private String settingsOfSidekiq(Way way) throws IOException {
-        var line = "Sidekiq.configure_server";
-        return cluster.save("settings.rb",
-                cluster.block(PAGE, "ruby", "localhost").replace(line, reach(way, "ruby") + line));
-    }
-
-    private String settingsOfBullMq(Way way) throws IOException {
-        return cluster.save("settings.js",
-                cluster.block(PAGE, "js", "localhost") + reach(way, "js")
-                        + "module.exports = connection;");
-    }
-
-    private String settingsOfLaravel() throws IOException {
-        cluster.startHaProxy();
-        return cluster.save("settings.php", """
-                <?php return ['redis' => [
-                'options' => ['cluster' => 'redis', 'prefix' => 'laravel_database_'],
-                %s]];""".formatted(cluster.block(PAGE, "php", "'phpredis'")));
-    }
-
     /// The same two processes go on. [JobQueuesTest] checks the jobs that are on their way.
     private void expectJobsDone(String user, List<String> program, String settings) {
         var producer = cluster.start(user, program, "produce", settings);
         producer.awaitLine("ready");
         var worker = cluster.start(user, program, "work", settings);
-        addJobs(producer).forEach(id -> worker.awaitLine("done " + id));
+        apps.addJobs(producer).forEach(id -> worker.awaitLine("done " + id));
         for (int node : NODES) {
             cluster.makeLeader(node);
             cluster.kill(node);
             try {
-                addJobs(producer).forEach(id -> worker.awaitLine("done " + id));
+                apps.addJobs(producer).forEach(id -> worker.awaitLine("done " + id));
             } finally {
                 cluster.restart(node);
             }
@@ -192,18 +140,4 @@ class JobQueuesGuideTest {
             assertFalse(text.matches("(?s).*\\b(ERR|NOPERM) .*"), text);
     }
 
-    /// Adds a job of each kind, and returns their IDs.
-    private List<String> addJobs(BellProcess producer) {
-        var added = new ArrayList<String>();
-        for (var kind : JobQueuesTest.KINDS) {
-            Await.until(producer::text, () -> {
-                // The underscore ends the ID, so that none is the beginning of another.
-                var id = kind + "-" + requests++ + "_";
-                producer.type(id);
-                Await.until(producer::text, () -> producer.text().contains(id));
-                return producer.lines().contains("added " + id) && added.add(id);
-            });
-        }
-        return added;
-    }
 }

@@ -49,6 +49,7 @@ final class ClusterSurface implements AutoCloseable {
         // Some fields appear only after a slow command, an error, a consumer group or a pop.
         redis.configSet("slowlog-log-slower-than", "0");
         redis.sendCommand(Protocol.Command.XGROUP, "CREATE", "stream", "group", "0", "MKSTREAM");
+        redis.configSet("quota-prefixes", "app:=1gb");
         redis.rpush("jobs", "first", "second");
         redis.lpop("jobs");
         assertThrows(JedisDataException.class, () -> redis.get("stream"));
@@ -56,7 +57,8 @@ final class ClusterSurface implements AutoCloseable {
             metricsPage = ask(Call.get("/metrics")).text();
             return metrics().containsAll(List.of(
                     "bellwether_peer_lag_bytes gauge", "bellwether_peer_lag_seconds gauge",
-                    "bellwether_stored_bytes gauge", "bellwether_staleness_seconds gauge"));
+                    "bellwether_quota_used_bytes gauge", "bellwether_stored_bytes gauge",
+                    "bellwether_staleness_seconds gauge"));
         });
     }
 

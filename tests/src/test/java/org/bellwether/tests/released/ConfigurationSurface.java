@@ -52,7 +52,8 @@ final class ConfigurationSurface {
         Files.writeString(dir.resolve("true"), "the password of a test");
         lines.add("[user admin] grants " + permissions(dir, "admin", ""));
         for (var key : (List<?>) field(parser(), "USER_OPTIONS", null))
-            lines.add("[user NAME] " + key + " grants " + permissions(dir, "app", key + " = true"));
+            lines.add("[user NAME] " + key + " grants "
+                    + permissions(dir, "app", key + (key.equals("database") ? " = 1" : " = true")));
         return lines;
     }
 

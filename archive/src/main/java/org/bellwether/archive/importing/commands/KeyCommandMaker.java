@@ -1,5 +1,6 @@
 package org.bellwether.archive.importing.commands;
 
+import org.bellwether.store.ImportedRange;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -15,13 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns the keys of an RDB file, or of replies to `DUMP`, into commands of a moderate size.
 public final class KeyCommandMaker implements RdbFileReader.Visitor {
-    /// A value that takes several commands is built under this name, and then replaces its key at once.
-    public static final Bytes TEMPORARY_KEY = Bytes.utf8("bellwether:import:unfinished-value");
     private static final String PLACEHOLDER = "placeholder";
 
     private final Consumer<ImportedCommand> receiver;
     private final LongAdder keys;
-    private final boolean replaces;
+    private final Target target;
     private int database;
     private RdbKey key = new RdbKey(0, Bytes.EMPTY, RdbKey.NEVER);
     /// Strings without a deadline, of several keys.
@@ -32,11 +31,20 @@ public final class KeyCommandMaker implements RdbFileReader.Visitor {
     private boolean hasEntries;
     private byte[] group = new byte[0];
 
-    /// @param replaces whether the cluster may have these keys
-    public KeyCommandMaker(Consumer<ImportedCommand> receiver, LongAdder keys, boolean replaces) {
+    /// How the keys get into the cluster.
+    public enum Target {
+        /// They are absent, and a reader may see a value grow.
+        EMPTY,
+        /// Each replaces its key at once.
+        REPLACED,
+        /// Each appears at once, unless its key exists.
+        KEPT
+    }
+
+    public KeyCommandMaker(Consumer<ImportedCommand> receiver, LongAdder keys, Target target) {
         this.receiver = receiver;
         this.keys = keys;
-        this.replaces = replaces;
+        this.target = target;
     }
 
     @Override
@@ -52,14 +60,11 @@ public final class KeyCommandMaker implements RdbFileReader.Visitor {
     private void add(ValuePart part) {
         if (part instanceof ValuePart.WholeString(var bytes)
                 && bytes.length <= ImportedCommand.PART_BYTES) {
-            if (key.expiresMillis() == RdbKey.NEVER)
-                strings.add(key.name().array(), bytes);
-            else
-                send(Words.of("SET", key.name(), bytes, "PXAT", Math.max(1, key.expiresMillis())));
+            addString(bytes);
             return;
         }
         var name = nameWhileBuilt();
-        if (replaces && !isStarted) send(Words.of("DEL", name));
+        if (target != Target.EMPTY && !isStarted) send(Words.of("DEL", name));
         isStarted = true;
         switch (part) {
             case ValuePart.WholeString(var bytes) ->
@@ -77,8 +82,20 @@ public final class KeyCommandMaker implements RdbFileReader.Visitor {
         }
     }
 
+    private void addString(byte[] value) {
+        boolean expires = key.expiresMillis() != RdbKey.NEVER;
+        if (!expires && target != Target.KEPT) {
+            strings.add(key.name().array(), value);
+            return;
+        }
+        var words = Words.of("SET", key.name(), value);
+        if (expires) words.addAll(Words.of("PXAT", Math.max(1, key.expiresMillis())));
+        if (target == Target.KEPT) words.addAll(Words.of("NX"));
+        send(words);
+    }
+
     private Bytes nameWhileBuilt() {
-        return replaces ? TEMPORARY_KEY : key.name();
+        return target == Target.EMPTY ? key.name() : ImportedRange.TEMPORARY_KEY;
     }
 
     private void addToStream(Bytes name, ValuePart part) {
@@ -136,7 +153,11 @@ public final class KeyCommandMaker implements RdbFileReader.Visitor {
         endGrowing();
         if (isStarted && ended.expiresMillis() != RdbKey.NEVER)
             send(Words.of("PEXPIREAT", nameWhileBuilt(), Math.max(1, ended.expiresMillis())));
-        if (isStarted && replaces) send(Words.of("RENAME", TEMPORARY_KEY, ended.name()));
+        if (isStarted && target != Target.EMPTY) {
+            send(Words.of(target == Target.KEPT ? "RENAMENX" : "RENAME",
+                    ImportedRange.TEMPORARY_KEY,
+                    ended.name()));
+        }
         keys.increment();
     }
 

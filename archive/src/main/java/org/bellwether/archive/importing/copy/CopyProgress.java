@@ -1,5 +1,7 @@
 package org.bellwether.archive.importing.copy;
 
+import org.bellwether.store.ImportedRange;
+
 /// Describes how far a copy is, with its rate and the time that is left.
 public final class CopyProgress {
     private long startedNanos = System.nanoTime();
@@ -18,6 +20,17 @@ public final class CopyProgress {
         return share <= 0 || share >= 1
                 ? text
                 : text + ", %.0f s left".formatted(Math.ceil(seconds / share - seconds));
+    }
+
+    /// Says what the import of a range has done.
+    ///
+    /// @param keys all that the source has for the range
+    public String summaryOf(ImportedRange range, long keys, long expiredKeys) {
+        return (range.addsMissing()
+                ? "added those of %,d keys that were missing in %s, in %.1f s"
+                : "imported %,d keys into %s in %.1f s")
+                .formatted(keys - expiredKeys, range.target(), seconds())
+                + (expiredKeys == 0 ? "" : "; %,d more have expired".formatted(expiredKeys));
     }
 
     public double seconds() {

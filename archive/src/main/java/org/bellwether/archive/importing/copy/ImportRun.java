@@ -26,7 +26,7 @@ public final class ImportRun implements AutoCloseable {
     public final LongAdder sortedKeys = new LongAdder();
     public final LongAdder copiedKeys = new LongAdder();
     public final LongAdder spooledBytes = new LongAdder();
-    /// Held while a thread replaces keys, because all of them use `KeyCommandMaker.TEMPORARY_KEY`.
+    /// Held while a thread replaces keys, because all of them use `ImportedRange.TEMPORARY_KEY`.
     public final Object replacing = new Object();
     /// In the order of the shards; empty until the copy is complete.
     private volatile List<ShardFeed> feeds = List.of();
@@ -37,7 +37,7 @@ public final class ImportRun implements AutoCloseable {
     public ImportRun(ImportOptions options, ImportReporter reporter, RefusalAdvice advice) {
         this.options = options;
         this.reporter = reporter;
-        this.rules = new KeyRules(options.excluded());
+        this.rules = new KeyRules(options.excluded(), options.range());
         this.writer = new ImportWriter(connect(), tasks, advice);
     }
 
@@ -96,14 +96,17 @@ public final class ImportRun implements AutoCloseable {
         writer.drain();
     }
 
-    /// Eviction waits for the end of the import, and may then delete keys that have just arrived.
+    /// Eviction spares the imported keys only until the import ends.
     public void warnOfEviction() {
         try (var cluster = connect()) {
             var memory = cluster.require("INFO", node -> node.info("memory"));
             var limit = memory.getOrDefault("maxmemory", "0");
             var policy = memory.getOrDefault("maxmemory_policy", "noeviction");
             if (limit.equals("0") || policy.equals("noeviction")) return;
-            reporter.say("warning: when the import ends, the policy " + policy + " evicts imported"
+            reporter.say("warning: " + (options.range() == null
+                    ? "when the import ends, the policy " + policy + " evicts imported"
+                    : "the policy " + policy
+                            + " evicts the keys of other applications, and later imported")
                     + " keys if the data exceeds maxmemory, which is " + limit + " bytes");
         }
     }

@@ -1,5 +1,7 @@
 package org.bellwether.archive.importing.copy;
 
+import org.bellwether.store.ImportedRange;
+import org.bellwether.store.KeySelection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,13 +32,38 @@ public final class KeyRules {
     /// Names a large collection while it is read, for the line of progress.
     volatile String longKey = "";
     private final List<Glob> excluded = new ArrayList<>();
+    private final @Nullable ImportedRange range;
+    private final LongAdder foreignKeys = new LongAdder();
+    private final LongAdder libraries = new LongAdder();
 
-    public KeyRules(List<Bytes> patterns) {
+    /// @param range null for all keys
+    public KeyRules(List<Bytes> patterns, @Nullable ImportedRange range) {
+        this.range = range;
         for (var pattern : patterns) {
             var glob = Glob.compile(pattern.array());
             if (glob == null) throw ImportException.refused("a pattern of --exclude is too long");
             excluded.add(glob);
         }
+    }
+
+    /// Returns the keys of the source that are wanted, unless they are excluded.
+    public KeySelection selection() {
+        return range == null ? KeySelection.ALL : range.source();
+    }
+
+    /// Returns the cluster's database for one of the [#selection].
+    public int toTarget(int database) {
+        return range == null ? database : range.toTarget(database);
+    }
+
+    /// The inverse of [#toTarget].
+    public int toSource(int database) {
+        return range == null ? database : range.toSource(database);
+    }
+
+    /// Libraries of functions belong to the whole cluster.
+    public boolean takesFunctions() {
+        return range == null;
     }
 
     public boolean excludesAny() {
@@ -62,6 +89,14 @@ public final class KeyRules {
     public void reportOmissions(ImportReporter reporter) {
         if (excludedKeys.sum() > 0)
             reporter.say("--exclude has left out %,d keys".formatted(excludedKeys.sum()));
+        if (foreignKeys.sum() > 0)
+            reporter.say(
+                    "left out %,d keys outside of %s".formatted(foreignKeys.sum(), selection()));
+        if (libraries.sum() > 0) {
+            reporter.say(
+                    "left out " + libraries.sum() + " libraries of functions, which belong to no"
+                            + " range; FUNCTION LOAD adds one");
+        }
         if (!modules.isEmpty()) {
             reporter.say("left out what modules keep outside of keys, such as search indexes: "
                     + String.join(", ", modules));
@@ -81,19 +116,25 @@ public final class KeyRules {
         });
     }
 
-    /// Returns a visitor that passes on the keys that are not excluded, as far as they fit.
+    /// Returns a visitor that passes on the wanted keys, as far as they fit, with the cluster's databases.
     ///
     /// @param unfit gets a sentence on each key that does not fit
     public Visitor checking(Visitor next, Consumer<String> unfit) {
         return new Visitor() {
+            private boolean isForeign;
             private boolean isExcluded;
+            // Only in a range do keys expire during the import.
+            private boolean isExpired;
             private @Nullable String why;
 
             @Override
             public Consumer<ValuePart> onKey(RdbKey key) {
-                isExcluded = excludes(key.name());
-                why = whyUnfit(key);
-                var parts = isExcluded || why != null ? null : next.onKey(key);
+                isForeign = range != null && (key.database() > Integer.MAX_VALUE
+                        || !range.source().contains((int) key.database(), key.name()));
+                isExcluded = isForeign || excludes(key.name());
+                isExpired = range != null && key.expiresMillis() < System.currentTimeMillis();
+                why = whyUnfit(inCluster(key));
+                var parts = isExcluded || why != null ? null : next.onKey(inCluster(key));
                 long[] count = {0};
                 return part -> {
                     if (parts == null || why != null) return;
@@ -104,7 +145,7 @@ public final class KeyRules {
                     long bytes = bytesOf(part);
                     why = Objects.toString(Limits.checkString(bytes), null);
                     if (why != null) return;
-                    needs.addPart(part, bytes);
+                    if (!isExpired) needs.addPart(part, bytes);
                     parts.accept(part);
                 };
             }
@@ -114,10 +155,10 @@ public final class KeyRules {
                 longKey = "";
                 var reason = why == null ? whyUnfit : why;
                 if (isExcluded) {
-                    excludedKeys.increment();
+                    (isForeign ? foreignKeys : excludedKeys).increment();
                 } else if (reason == null) {
-                    needs.addKey(key.name());
-                    next.onKeyEnd(key, null);
+                    if (!isExpired) needs.addKey(key.name());
+                    next.onKeyEnd(inCluster(key), null);
                 } else {
                     unfit.accept(doesNotFit(key, reason));
                 }
@@ -125,6 +166,10 @@ public final class KeyRules {
 
             @Override
             public void onFunctions(byte[] code) {
+                if (!takesFunctions()) {
+                    libraries.increment();
+                    return;
+                }
                 needs.addLibraries(ImportedCommand.ofLibrary(code));
                 next.onFunctions(code);
             }
@@ -139,6 +184,12 @@ public final class KeyRules {
                 next.onAttribute(name, value);
             }
         };
+    }
+
+    private RdbKey inCluster(RdbKey key) {
+        return range == null || range.source().equals(range.target())
+                ? key
+                : new RdbKey(range.target().database(), key.name(), key.expiresMillis());
     }
 
     public static @Nullable String whyUnfit(RdbKey key) {

@@ -1,7 +1,8 @@
 package org.bellwether.archive.importing.copy;
 
+import org.bellwether.archive.importing.ImportOptions;
+import org.bellwether.archive.importing.commands.KeyCommandMaker.Target;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class SortedLoad implements RdbFileReader.Visitor, AutoCloseable {
 
     private final Consumer<ImportedCommand> receiver;
     private final Runnable onLoaded;
+    private final Target target;
     private final ExternalSort sort;
     private final KeyCommandMaker maker;
     private final GrowingCommand strings;
@@ -46,13 +48,17 @@ public final class SortedLoad implements RdbFileReader.Visitor, AutoCloseable {
 
     /// @param readKeys counts the keys that have arrived
     /// @param onLoaded called for each key that was passed on
-    public SortedLoad(Path spool, Consumer<ImportedCommand> receiver, LongAdder readKeys,
+    public SortedLoad(ImportOptions options, Consumer<ImportedCommand> receiver, LongAdder readKeys,
             Runnable onLoaded) {
+        var spool = options.spool();
+        this.target = options.range() == null
+                ? Target.EMPTY
+                : options.addsMissing() ? Target.KEPT : Target.REPLACED;
         this.receiver = receiver;
         this.onLoaded = onLoaded;
         this.sort = new ExternalSort(spool, RUN_BYTES, spool.toFile().getUsableSpace() / DISK_SHARE,
                 this::load);
-        this.maker = new KeyCommandMaker(this::add, readKeys, false);
+        this.maker = new KeyCommandMaker(this::add, readKeys, target);
         this.strings = new GrowingCommand(
                 words -> receiver.accept(new ImportedCommand(stringsDatabase, words)), "MSET");
     }
@@ -65,7 +71,7 @@ public final class SortedLoad implements RdbFileReader.Visitor, AutoCloseable {
         var parts = maker.onKey(key);
         return part -> {
             if (part instanceof ValuePart.WholeString(var value)
-                    && key.expiresMillis() == RdbKey.NEVER
+                    && key.expiresMillis() == RdbKey.NEVER && target != Target.KEPT
                     && fits(recordBytes + Character.BYTES + value.length)) {
                 plainString = value;
                 recordBytes += Character.BYTES + value.length;

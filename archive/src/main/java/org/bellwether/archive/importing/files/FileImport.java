@@ -33,7 +33,7 @@ public final class FileImport {
         this.data = data;
         this.run = run;
         this.claim = claim;
-        this.check = new ImportCheck(run.options.excluded(), run.reporter);
+        this.check = new ImportCheck(run.options.excluded(), run.options.range(), run.reporter);
     }
 
     /// Loads an RDB file, an AOF, or the directory of an AOF.
@@ -52,6 +52,15 @@ public final class FileImport {
         }
     }
 
+    /// Checks what [#load] needs of the cluster, before a long preparation of the data.
+    ///
+    /// @throws ImportException if the import would be refused
+    public static void requireRoom(ImportOptions options) {
+        try (var claim = new ImportClaim(options)) {
+            if (claim.read() == null && !options.flushes()) claim.requireNoKeys();
+        }
+    }
+
     private void load(boolean acceptsPart, boolean flushesFirst) {
         if (claim.read() == null && !run.options.flushes()) claim.requireNoKeys();
         run.warnOfEviction();
@@ -59,6 +68,8 @@ public final class FileImport {
             run.reporter.say("warning: cannot write to " + run.options.spool()
                     + ", so the import is slower; --spool names another directory");
         var checked = check.require(data, acceptsPart);
+        var range = run.options.range();
+        if (range != null && check.keys() == 0) throw ImportException.noKeys(data.name, range);
         var clock = new CopyProgress();
         var contents = new SourceHistory(SourceHistory.NO_ID,
                 HexFormat.of().toHexDigits(checked.checksum()), 0);
@@ -72,7 +83,9 @@ public final class FileImport {
         }
         long keys = run.keyCounts().values().stream().mapToLong(Long::longValue).sum();
         run.writer.end();
-        run.reporter.say("imported %,d keys in %.1f s".formatted(keys, clock.seconds()));
+        run.reporter.say(range == null
+                ? "imported %,d keys in %.1f s".formatted(keys, clock.seconds())
+                : clock.summaryOf(range, check.counted().keys, check.counted().expiredKeys));
     }
 
     private void replaceKeys(SavedDataReader.Summary checked, ImportState loading) {
@@ -121,13 +134,14 @@ public final class FileImport {
             claim.takeAndFlush(loading, check.needs(), run.writer);
             return;
         }
+        claim.requireRoomInRange(check.needs());
         claim.takeAndKeep(data.name, found -> {
             if (found.positions().isEmpty()
                     ? !found.source().equals(data.name)
                     : !found.positions().equals(loading.positions()))
                 throw ImportException.otherImport();
         }, run.writer);
-        run.writer.change(loading, List.of(ImportedCommand.FLUSHALL));
+        claim.restart(loading, run.writer);
     }
 
     private final class Loader implements SavedDataReader.Receiver, AutoCloseable {
@@ -140,7 +154,7 @@ public final class FileImport {
 
         Loader(Consumer<ImportedCommand> target) {
             this.target = target;
-            this.copy = new SortedLoad(run.options.spool(), target, run.sortedKeys, this::onLoaded);
+            this.copy = new SortedLoad(run.options, target, run.sortedKeys, this::onLoaded);
         }
 
         private void onLoaded() {

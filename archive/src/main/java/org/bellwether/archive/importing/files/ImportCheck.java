@@ -1,5 +1,6 @@
 package org.bellwether.archive.importing.files;
 
+import org.bellwether.store.ImportedRange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -16,7 +17,7 @@ import org.bellwether.archive.importing.copy.CopyProgress;
 import org.bellwether.archive.importing.copy.KeyRules;
 import org.bellwether.archive.importing.copy.ReplicatedCommand;
 import org.bellwether.archive.importing.source.KeyDumps;
-import org.bellwether.archive.importing.source.KeyPages;
+import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.source.RedisSource;
 import org.bellwether.archive.resp.KeyCounter;
 import org.bellwether.archive.resp.ServerError;
@@ -39,12 +40,16 @@ public final class ImportCheck {
     private final RdbFileReader.Visitor visitor;
     private final Set<String> named = new HashSet<>();
     private final UsedDatabases databases = new UsedDatabases();
+    private final boolean hasRange;
     private boolean hasUnfitCommands;
     private long unfitKeys;
     private long excludedCommands;
 
-    public ImportCheck(List<Bytes> excluded, ImportReporter reporter) {
-        this.rules = new KeyRules(excluded);
+    /// @param range null for all keys
+    public ImportCheck(List<Bytes> excluded, @Nullable ImportedRange range,
+            ImportReporter reporter) {
+        this.hasRange = range != null;
+        this.rules = new KeyRules(excluded, range);
         this.reporter = reporter;
         this.visitor = rules.checking(counter, this::onUnfit);
     }
@@ -52,6 +57,10 @@ public final class ImportCheck {
     /// Returns the number of keys in the snapshots that were read, without the excluded ones.
     long keys() {
         return counter.keys;
+    }
+
+    KeyCounter counted() {
+        return counter;
     }
 
     SnapshotNeeds needs() {
@@ -118,6 +127,12 @@ public final class ImportCheck {
         @Override
         public void onCommand(int database, ReplicatedCommand command, boolean isOfRedis7)
                 throws ProtocolException {
+            // Their keys would keep expiring while they run.
+            if (hasRange) {
+                throw ImportException
+                        .refused("a range cannot be taken from the commands of an AOF. "
+                                + RefusalAdvice.WITHOUT_HISTORY);
+            }
             if (command.isScript())
                 throw new ProtocolException("the AOF has a script in place of its writes");
             if (command.isOfFunctions()) return;
@@ -184,7 +199,7 @@ public final class ImportCheck {
     public void of(RedisSource source, boolean scans) {
         for (var shard : source.shards()) {
             try {
-                if (scans || !readsSnapshot(shard)) scan(shard);
+                if (scans || hasRange || !readsSnapshot(shard)) scan(shard);
             } catch (IOException failed) {
                 throw ImportException.unavailable("cannot read " + shard, failed);
             } catch (RdbFormatException unknown) {
@@ -211,7 +226,7 @@ public final class ImportCheck {
     private void scan(RedisSource.Shard shard) throws IOException {
         try (var server = shard.connect()) {
             var dumps = new KeyDumps(server, shard.version());
-            KeyPages.ofServer(server, (database, keys) -> {
+            KeyPages.ofServer(server, rules.selection(), (database, keys) -> {
                 dumps.read(database, keys, visitor);
                 reporter.progress("checking: %,d keys".formatted(counter.keys));
             });

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// The files in which a Redis has saved its data: an RDB file, an AOF, or the parts that the manifest of
 /// an AOF lists.
 public final class SavedData implements AutoCloseable {
+    /// The name of a restore begins like this.
+    public static final String RESTORE = "backup at entry ";
+
     /// For the note of the import.
     final String name;
     final boolean hasManifest;
@@ -23,15 +26,26 @@ public final class SavedData implements AutoCloseable {
     String flaw;
     boolean allowsTornTail;
 
-    private SavedData(String fileName, boolean hasManifest) {
-        this.name = "file " + Words.shown(fileName.getBytes(UTF_8));
+    private SavedData(String name, boolean hasManifest) {
+        this.name = name;
         this.hasManifest = hasManifest;
+    }
+
+    private static String nameOf(String file) {
+        return "file " + Words.shown(file.getBytes(UTF_8));
     }
 
     /// Reads standard input to its end.
     public static SavedData ofStandardInput(Path spool) {
-        var data = new SavedData("-", false);
+        var data = new SavedData(nameOf("-"), false);
         data.files.add(SourceFile.copyOf("standard input", System.in, spool));
+        return data;
+    }
+
+    /// Reads an RDB file that a restore has written.
+    public static SavedData ofRestore(Path file, long lastEntry) throws IOException {
+        var data = new SavedData(RESTORE + lastEntry, false);
+        data.files.add(SourceFile.open(file));
         return data;
     }
 
@@ -39,7 +53,8 @@ public final class SavedData implements AutoCloseable {
     /// @throws NoSuchFileException if there is none
     public static SavedData open(Path path, Path spool) throws IOException {
         var file = Files.isDirectory(path) ? AofManifest.findIn(path) : path;
-        var data = new SavedData(String.valueOf(file.getFileName()), AofManifest.isOne(file));
+        var data = new SavedData(nameOf(String.valueOf(file.getFileName())),
+                AofManifest.isOne(file));
         if (data.hasManifest) {
             data.addParts(AofManifest.read(file));
         } else if (Files.isRegularFile(file)) {

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.archive.importing.DatabaseKey;
 import org.bellwether.archive.importing.copy.ImportRun;
-import org.bellwether.archive.importing.source.KeyPages;
+import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.source.RedisSource.Shard;
 
 /// Compares several pages of keys at once, each over connections of its own, so that the source, the

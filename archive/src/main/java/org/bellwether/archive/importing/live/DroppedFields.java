@@ -1,5 +1,6 @@
 package org.bellwether.archive.importing.live;
 
+import org.bellwether.store.KeySelection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.importing.copy.ChangedKeys;
 import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.copy.ReplicatedCommand;
-import org.bellwether.archive.importing.source.KeyPages;
+import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.source.RedisSource.Shard;
 import org.bellwether.archive.resp.RespSocket;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,8 @@ final class DroppedFields implements AutoCloseable {
         if (keys != null) {
             keys.forEach(key -> removeBefore(due.millis, key));
         } else {
-            KeyPages.ofCluster(cluster, (database, page) -> page.stream().filter(shard::has)
+            KeyPages.ofCluster(cluster, KeySelection.ALL, (database, page) -> page.stream()
+                    .filter(shard::has)
                     .forEach(key -> removeBefore(due.millis, new DatabaseKey(database, key))));
         }
     }

@@ -73,9 +73,14 @@ final class FullCopy {
         }
     }
 
+    /// Returns the number of keys that were fetched.
+    long keys() {
+        return snapshots.values().stream().mapToLong(ShardCopy::keys).sum();
+    }
+
     /// Returns when the cluster has committed all that the target has written.
     void load(Consumer<ImportedCommand> target) {
-        long keys = snapshots.values().stream().mapToLong(ShardCopy::keys).sum();
+        long keys = keys();
         var progress = new CopyProgress();
         var loader = run.tasks.start("import-loader", () -> {
             snapshots.values().forEach(snapshot -> snapshot.loader().accept(target));

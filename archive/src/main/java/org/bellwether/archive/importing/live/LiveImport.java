@@ -11,7 +11,6 @@ import org.bellwether.archive.importing.ImportReporter;
 import org.bellwether.archive.importing.ImportState;
 import org.bellwether.archive.importing.ImportTasks;
 import org.bellwether.archive.importing.RefusalAdvice;
-import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.copy.ShardFeed;
 import org.bellwether.archive.importing.copy.StagedCopy;
@@ -48,7 +47,9 @@ public final class LiveImport implements AutoCloseable {
         this.claim = new ImportClaim(options);
         this.flushes = options.flushes();
         this.run = new ImportRun(options, reporter, RefusalAdvice.FOR_SERVER);
-        reporter.say("importing %,d keys from %s at %s%s".formatted(source.keyCount(),
+        var range = options.range();
+        reporter.say("importing %s from %s at %s%s".formatted(
+                range == null ? "%,d keys".formatted(source.keyCount()) : range.source(),
                 source.version().text(), source.name(),
                 source.shards().size() > 1 ? ", in " + source.shards().size() + " shards" : ""));
         explained(() -> {
@@ -130,18 +131,30 @@ public final class LiveImport implements AutoCloseable {
         ImportState loading;
         if (flushes) {
             loading = copy.fetch(Shard::historyAtStart);
+            var range = options.range();
+            if (range != null && copy.keys() == 0) throw ImportException.noKeys("source", range);
             claim.takeAndFlush(loading, run.rules.needs, run.writer);
             flushes = false;
         } else {
-            claim.takeAndKeep(source.name(), source::requireHistory, run.writer);
+            claim.takeAndKeep(source.name(), this::requireReplaceable, run.writer);
             var old = run.writer.state();
             loading = copy.fetch(shard -> shard.historyIn(old));
             if (old.isComplete()) return replace(copy, loading.completed());
-            run.writer.change(loading, List.of(ImportedCommand.FLUSHALL));
+            claim.requireRoomInRange(run.rules.needs);
+            claim.restart(loading, run.writer);
         }
         copy.load(run::write);
         run.writer.change(loading.completed(), List.of());
         return copy.feeds();
+    }
+
+    /// Only a whole cluster has the spare databases for a second copy.
+    private void requireReplaceable(ImportState found) {
+        source.requireHistory(found);
+        if (options.range() != null && found.isComplete()) {
+            throw ImportException.refused("the range has a copy with other patterns for --exclude;"
+                    + " repeat those, or begin again with --flush");
+        }
     }
 
     private List<ShardFeed> replace(FullCopy copy, ImportState next) {

@@ -74,7 +74,7 @@ final class ReplicaFeed implements ShardFeed {
     }
 
     private void load(Spool file, Consumer<ImportedCommand> target) {
-        try (var keys = new SortedLoad(run.options.spool(), target, run.sortedKeys,
+        try (var keys = new SortedLoad(run.options, target, run.sortedKeys,
                 run.copiedKeys::increment)) {
             try (file) {
                 read(file, keys);

@@ -23,7 +23,7 @@ import org.bellwether.archive.importing.commands.KeyCommandMaker;
 import org.bellwether.archive.importing.copy.ChangedKeys;
 import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.copy.ShardFeed;
-import org.bellwether.archive.importing.source.KeyPages;
+import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.source.RedisSource.Shard;
 import org.bellwether.archive.importing.source.ReplicationInfo;
 import org.bellwether.archive.resp.RespSocket;
@@ -102,8 +102,9 @@ final class ScanFeed implements ShardFeed {
             noticeFlushes(keys.source());
             dirty.take();
             // `SCAN` can return a key twice.
-            var copy = new KeyCommandMaker(spool::add, count, true);
-            KeyPages.ofServer(keys.source(), (database, page) -> keys.dump(database, page, copy));
+            var copy = new KeyCommandMaker(spool::add, count, KeyCommandMaker.Target.REPLACED);
+            KeyPages.ofServer(keys.source(), run.rules.selection(),
+                    (database, page) -> keys.dump(database, page, copy));
             copyFunctions(keys.source(), command -> {
                 run.rules.needs.addLibraries(command);
                 spool.add(command);
@@ -189,7 +190,9 @@ final class ScanFeed implements ShardFeed {
         hasEvents = true;
         var key = new DatabaseKey(Integer.parseInt(database),
                 Bytes.wrap(RespSocket.bytes(parts.get(3))));
-        if (!run.rules.excludes(key.key())) onChanged(key);
+        if (run.rules.selection().contains(key.database(), key.key())
+                && !run.rules.excludes(key.key()))
+            onChanged(key);
     }
 
     private void onChanged(DatabaseKey key) {
@@ -291,6 +294,14 @@ final class ScanFeed implements ShardFeed {
     private void copyFunctions(RespSocket source, Consumer<ImportedCommand> target)
             throws IOException {
         if (!shard.version().isAtLeast7()) return;
+        if (!run.rules.takesFunctions()) {
+            if (!hasAskedForFunctions
+                    && !source.info("memory").getOrDefault("number_of_libraries", "0").equals("0"))
+                run.reporter.say(
+                        "left out the libraries of functions, which belong to no range; FUNCTION LOAD adds one");
+            hasAskedForFunctions = true;
+            return;
+        }
         // The names must be those in the dump, or a library that is deleted in between would stay.
         source.add("MULTI");
         source.add("FUNCTION", "DUMP");

@@ -1,5 +1,6 @@
 package org.bellwether.archive.importing.live;
 
+import org.bellwether.store.ImportedRange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,7 +16,7 @@ import org.bellwether.archive.importing.commands.KeyCommandMaker;
 import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.live.KeyDigests.Digest;
 import org.bellwether.archive.importing.source.KeyDumps;
-import org.bellwether.archive.importing.source.KeyPages;
+import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.source.RedisSource.Shard;
 import org.bellwether.archive.importing.source.ServerVersion;
 import org.bellwether.archive.resp.RespSocket;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class ShardComparison implements AutoCloseable {
     /// Redis 6.2 tells and replicates durations, so its deadlines are not known more exactly.
     private static final long DEADLINE_SLACK_MILLIS = 50;
+
+    /// Keys of a range keep expiring in the cluster, whose clock may be so far ahead.
+    private static final long CLOCK_SLACK_MILLIS = 2_000;
 
     private final ImportRun run;
     private final Shard shard;
@@ -60,12 +64,14 @@ final class ShardComparison implements AutoCloseable {
     /// @param different gets the keys of each page that differ
     void compareAll(KeyPages.Receiver<IOException> different) throws IOException {
         try (var helpers = new ComparisonThreads(run, shard, streams, different)) {
-            KeyPages.ofServer(source, (database, keys) -> {
+            KeyPages.ofServer(source, run.rules.selection(), (database, keys) -> {
                 comparedKeys += comparable(keys).size();
                 helpers.submit(database, helper -> helper.compare(database, keys));
             });
-            KeyPages.<IOException>ofCluster(cluster, (database, keys) -> helpers.submit(database,
-                    helper -> helper.compareAbsent(database, keys)));
+            KeyPages.<IOException>ofCluster(cluster, run.options.target(), (place, keys) -> {
+                int database = run.rules.toSource(place);
+                helpers.submit(database, helper -> helper.compareAbsent(database, keys));
+            });
             helpers.finish();
         }
     }
@@ -98,7 +104,7 @@ final class ShardComparison implements AutoCloseable {
 
     private List<Bytes> comparable(List<Bytes> keys) {
         return keys.stream().filter(key -> shard.has(key) && !run.rules.excludes(key)
-                && !key.equals(KeyCommandMaker.TEMPORARY_KEY)).toList();
+                && !key.equals(ImportedRange.TEMPORARY_KEY)).toList();
     }
 
     /// Returns the keys that differ.
@@ -109,7 +115,8 @@ final class ShardComparison implements AutoCloseable {
         long nowMillis = System.currentTimeMillis();
         var theirs = new KeyDigests(nowMillis);
         new KeyDumps(source, shard.version()).read(database, keys, run.rules.checking(theirs));
-        var ours = cluster.require("DUMP", node -> digestsOf(node, database, keys, nowMillis));
+        var ours = cluster.require("DUMP",
+                node -> digestsOf(node, run.rules.toTarget(database), keys, nowMillis));
         comparedKeys += keys.size();
         var different = new ArrayList<Bytes>();
         for (var key : keys) {
@@ -142,6 +149,8 @@ final class ShardComparison implements AutoCloseable {
     /// A duration that was applied late is corrected here. That is safe at any time, because nothing
     /// expires, and the key is compared again.
     private boolean agree(DatabaseKey key, @Nullable Digest original, @Nullable Digest copy) {
+        if (original != null && copy == null && run.options.range() != null)
+            return original.expiresMillis() <= System.currentTimeMillis() + CLOCK_SLACK_MILLIS;
         if (original == null || copy == null) {
             // The source may have reached the key's end since the comparison began.
             return original == null
@@ -152,8 +161,9 @@ final class ShardComparison implements AutoCloseable {
         if (shard.version().isAtLeast7() || error <= DEADLINE_SLACK_MILLIS)
             return error == 0 || !shard.version().isAtLeast7();
         if (original.expiresMillis() != RdbKey.NEVER && copy.expiresMillis() != RdbKey.NEVER) {
-            run.writer.add(ImportedCommand.of(key.database(), "PEXPIREAT", key.key(),
-                    original.expiresMillis()));
+            run.writer.add(
+                    ImportedCommand.of(run.rules.toTarget(key.database()), "PEXPIREAT", key.key(),
+                            original.expiresMillis()));
         }
         return false;
     }
@@ -163,12 +173,14 @@ final class ShardComparison implements AutoCloseable {
         Set<Bytes> absent;
         synchronized (run.replacing) {
             absent = dump(database, page,
-                    new KeyCommandMaker(run.writer::add, run.copiedKeys, true));
+                    new KeyCommandMaker(run.writer::add, run.copiedKeys,
+                            KeyCommandMaker.Target.REPLACED));
         }
         if (absent.isEmpty()) return;
         // A server keeps its connections when it becomes the replica of an empty one.
         shard.requireHistory(source, run.positionOf(shard).history());
-        absent.forEach(key -> run.writer.add(ImportedCommand.of(database, "DEL", key)));
+        absent.forEach(key -> run.writer
+                .add(ImportedCommand.of(run.rules.toTarget(database), "DEL", key)));
     }
 
     /// Passes on these keys as the source has them now, and returns those that it lacks.

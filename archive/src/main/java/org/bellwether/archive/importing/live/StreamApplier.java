@@ -1,5 +1,6 @@
 package org.bellwether.archive.importing.live;
 
+import org.bellwether.store.KeySelection;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,7 @@ import org.bellwether.archive.importing.commands.DivisibleCommand;
 import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.copy.ReplicatedCommand;
-import org.bellwether.archive.importing.source.KeyPages;
+import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.source.RedisSource;
 import org.bellwether.archive.importing.source.RedisSource.Shard;
 import org.bellwether.archive.importing.source.ReplicationInfo;
@@ -67,7 +68,8 @@ final class StreamApplier {
     private void deleteAll() {
         run.writer.drain();
         try (var cluster = run.connect()) {
-            KeyPages.ofCluster(cluster, (database, keys) -> keys.stream().filter(shard::has)
+            KeyPages.ofCluster(cluster, KeySelection.ALL, (database, keys) -> keys.stream()
+                    .filter(shard::has)
                     .forEach(key -> run.writer.add(ImportedCommand.of(database, "DEL", key))));
         }
     }

@@ -12,7 +12,7 @@ import org.bellwether.archive.importing.DatabaseKey;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.copy.ChangedKeys;
 import org.bellwether.archive.importing.copy.ImportRun;
-import org.bellwether.archive.importing.source.KeyPages;
+import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.source.RedisSource;
 import org.bellwether.archive.importing.source.SourceFence;
 import org.bellwether.redis.dump.RdbFormat;
@@ -145,7 +145,7 @@ final class Switchover implements AutoCloseable {
     }
 
     private void endImport() {
-        if (!source.version().isAtLeast7()) {
+        if (!source.version().isAtLeast7() && run.options.range() == null) {
             try (var cluster = run.connect()) {
                 cluster.require("a setting", it -> it.call("CONFIG", "SET",
                         Setting.RDB_FORMAT.word(), RdbFormat.REDIS_6_2));

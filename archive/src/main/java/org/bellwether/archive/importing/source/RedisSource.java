@@ -1,5 +1,7 @@
 package org.bellwether.archive.importing.source;
 
+import org.bellwether.archive.importing.KeyPages;
+import org.bellwether.store.KeySelection;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -87,7 +89,7 @@ public final class RedisSource {
         }
 
         public ImportException otherHistory() {
-            return ImportException.otherHistory(toString(), url.toString());
+            return ImportException.otherHistory(toString());
         }
 
         public boolean isOfCluster() {
@@ -186,11 +188,24 @@ public final class RedisSource {
     ///
     /// @param pauses false if the operator has stopped all that writes to the source
     /// @throws ImportException if a switch would fail
-    public void requireSwitchable(boolean pauses) {
+    public void requireSwitchable(boolean pauses, KeySelection imported) {
         try {
+            if (pauses && !imported.isAll()) requireOnly(imported);
             SourceFence.check(this, pauses);
         } catch (IOException failed) {
             throw ImportException.unavailable("cannot use " + url, failed);
+        }
+    }
+
+    private void requireOnly(KeySelection imported) throws IOException {
+        for (var shard : shards) {
+            try (var server = shard.connect()) {
+                if (!KeyPages.hasOthers(server, imported)) continue;
+            }
+            throw ImportException.refused("the source has keys outside of " + imported
+                    + ", and a fence"
+                    + " would stop their writes too. Stop the application that moves, and run"
+                    + " `bell import finish --writers-stopped`");
         }
     }
 

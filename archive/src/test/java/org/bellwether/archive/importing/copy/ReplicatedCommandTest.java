@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplicatedCommandTest {
     private static String translate(String line) {
         var command = new ReplicatedCommand(Words.of((Object[]) line.split(" ", -1)));
-        return command.translate(new KeyRules(List.of(Bytes.utf8("tmp:*"))), true).stream()
+        return command.translate(new KeyRules(List.of(Bytes.utf8("tmp:*")), null), true).stream()
                 .map(words -> words.stream().map(word -> new String(word, UTF_8))
                         .collect(Collectors.joining(" ")))
                 .collect(Collectors.joining("; "));

@@ -1,5 +1,6 @@
 package org.bellwether.archive.importing.copy;
 
+import org.bellwether.archive.importing.ImportOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -22,9 +23,10 @@ class SortedLoadTest {
     private Path dir;
 
     private SortedLoad newLoad() {
-        return new SortedLoad(dir, command -> commands.add(command.database() + " "
-                + command.words().stream().map(word -> new String(word, UTF_8))
-                        .collect(Collectors.joining(" "))),
+        return new SortedLoad(new ImportOptions(List.of(), List.of(), false, false, dir),
+                command -> commands.add(command.database() + " "
+                        + command.words().stream().map(word -> new String(word, UTF_8))
+                                .collect(Collectors.joining(" "))),
                 new LongAdder(), loaded::increment);
     }
 

@@ -106,7 +106,7 @@ class ImportCheckTest {
 
     private SavedDataReader.Summary check(Path path, boolean acceptsPart) throws IOException {
         try (var data = SavedData.open(path, dir)) {
-            return new ImportCheck(List.of(), SILENT).require(data, acceptsPart);
+            return new ImportCheck(List.of(), null, SILENT).require(data, acceptsPart);
         }
     }
 

@@ -77,12 +77,10 @@ record RoleService(EtcdNode node, AuthService users) {
             if (role.equals(ROOT))
                 return withRules(user, Rule.ADMIN::equals,
                         grants ? List.of(Rule.ADMIN) : List.of());
-            return grants ? user : withRules(user, RoleService::isAboutKeys, List.of());
+            return grants
+                    ? user
+                    : withRules(user, rule -> rule.permission().isAboutKeys(), List.of());
         });
-    }
-
-    private static boolean isAboutKeys(Rule rule) {
-        return rule.permission() == Permission.READ || rule.permission() == Permission.WRITE;
     }
 
     private static User withRules(User user, Predicate<Rule> removed, List<Rule> added) {
@@ -118,7 +116,7 @@ record RoleService(EtcdNode node, AuthService users) {
     }
 
     private static Predicate<Rule> rulesFor(Bytes prefix) {
-        return rule -> isAboutKeys(rule) && rule.prefix().equals(prefix);
+        return rule -> rule.permission().isAboutKeys() && rule.prefix().equals(prefix);
     }
 
     private static Bytes prefixOf(ByteString key, ByteString end) {
@@ -154,7 +152,8 @@ record RoleService(EtcdNode node, AuthService users) {
                         new Rule(Permission.WRITE, Bytes.EMPTY))
                 : visibleUser(rpc, request.getRole()).rules();
         var response = RoleResponse.newBuilder().setHeader(node.header());
-        rules.stream().filter(RoleService::isAboutKeys).map(Rule::prefix).distinct().sorted()
+        rules.stream().filter(rule -> rule.permission().isAboutKeys()).map(Rule::prefix).distinct()
+                .sorted()
                 .forEach(prefix -> response.addPermBuilder().setPermType(kindOf(prefix, rules))
                         .setKey(prefix.isEmpty() ? EtcdTerms.NO_END : EtcdTerms.stringOf(prefix))
                         .setRangeEnd(EtcdTerms.endOf(KeyRange.withPrefix(prefix))));

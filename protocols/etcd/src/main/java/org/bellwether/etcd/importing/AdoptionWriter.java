@@ -176,7 +176,7 @@ final class AdoptionWriter {
         write(new ImportState(url, List.of(), owner + "-" + ++batches, position > 0,
                 Map.of(ImportState.ONLY_SHARD,
                         new ImportState.StreamPosition("revision", position, 0, 0, history)),
-                List.of()).toNote());
+                List.of(), null).toNote());
     }
 
     /// Writes the batch, and lets clients write.

@@ -153,6 +153,8 @@ public final class EtcdImport {
                 // Only the Redis port can delete those databases.
                 if (found != null && !found.staged().isEmpty())
                     throw ImportException.refused("cancel the unfinished import from Redis first");
+                if (found != null && found.range() != null)
+                    throw ImportException.refused("cancel the unfinished import of a range first");
                 if (!replaces && found != null) continueFrom(found);
                 sourceRevision();
             } while (!writer.takeOver(note, hasCopy ? AdoptionWriter.positionIn(note) : 0,
@@ -256,7 +258,7 @@ public final class EtcdImport {
         var id = Long.toHexString(header.getClusterId());
         if (history.isKnown() && !history.isOfStream(id)
                 || header.getRevision() < history.written())
-            throw ImportException.otherHistory("the source", url);
+            throw ImportException.otherHistory("the source");
         history = new SourceHistory(SourceHistory.NO_ID, id, header.getRevision());
         return header.getRevision();
     }
@@ -267,7 +269,7 @@ public final class EtcdImport {
                 var check = new HistoryCheck(writer.position());
                 compare(revision, check);
                 if (!check.isContinuedBy(source))
-                    throw ImportException.otherHistory("the source", url);
+                    throw ImportException.otherHistory("the source");
             });
         }
         isHistoryChecked = true;

@@ -1,5 +1,6 @@
 package org.bellwether.frontend.security;
 
+import org.bellwether.store.KeySelection;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -21,6 +22,9 @@ import org.bellwether.request.RequestPart;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what a client may do, for every protocol, from the [RequestDescription].
+///
+/// The methods that take only the name of a key answer for one database: number 0, unless [#in] has
+/// chosen another.
 public final class Access {
     /// Allows everything: for the clients of a cluster without security settings.
     public static final Access EVERYTHING = new Access(List.of(Rule.ADMIN));
@@ -31,19 +35,51 @@ public final class Access {
     private final AclRules acl;
     private final boolean isAdmin;
     private final Access ofRedis;
+    /// The same user in the databases that it may use, and in the others. One of them is this object.
+    private final Access inside;
+    private final Access outside;
 
     Access(List<Rule> rules) {
-        this(rules, AclRules.of(rules), false);
+        this(rules, AclRules.of(rules), false, null);
     }
 
-    private Access(List<Rule> rules, AclRules acl, boolean isOfRedis) {
+    /// @param inside null unless the new object is its counterpart
+    private Access(List<Rule> rules, AclRules acl, boolean isOfRedis, @Nullable Access inside) {
         this.rules = rules;
         this.acl = acl;
         this.isAdmin = rules.contains(Rule.ADMIN);
+        this.inside = inside == null ? this : inside;
         this.ofRedis = isOfRedis || acl.commandRules().isEmpty()
                 ? this
-                : new Access(isAdmin ? rules : acl.patterns(), new AclRules(acl.patterns(),
-                        EnumSet.allOf(CommandKind.class), acl.globs(), acl.commandRules()), true);
+                : ofRedisClient(inside);
+        this.outside = inside != null || acl.databases().isAll()
+                ? this
+                : new Access(
+                        rules.stream().filter(rule -> !rule.permission().isAboutKeys()).toList(),
+                        acl.withoutKeys(), isOfRedis, this);
+    }
+
+    private Access ofRedisClient(@Nullable Access counterpart) {
+        if (counterpart != null) return counterpart.ofRedis.outside;
+        return new Access(isAdmin ? rules : acl.patterns(),
+                new AclRules(acl.patterns(), EnumSet.allOf(CommandKind.class), acl.globs(),
+                        acl.commandRules(), acl.databases()),
+                true, null);
+    }
+
+    /// Returns the permissions of the same client in a database.
+    public Access in(int database) {
+        return acl.databases().contains(database) ? inside : outside;
+    }
+
+    public DatabaseSet databases() {
+        return acl.databases();
+    }
+
+    /// Whether the client may read all of these keys.
+    public boolean mayReadAll(KeySelection keys) {
+        return keys.databases().stream()
+                .allMatch(database -> in(database).allowsAll(Permission.READ, keys.prefix()));
     }
 
     /// Returns the permissions of a Redis client. If the user has
@@ -66,7 +102,7 @@ public final class Access {
 
     /// Returns what the user may do once it has logged in.
     public static Access of(User user) {
-        return new Access(user.rules(), user.aclRules(), false);
+        return new Access(user.rules(), user.aclRules(), false, null).in(0);
     }
 
     public boolean isAdmin() {
@@ -74,7 +110,7 @@ public final class Access {
     }
 
     boolean hasSameRules(Access other) {
-        return rules.equals(other.rules) && acl.equals(other.acl);
+        return inside.rules.equals(other.inside.rules) && inside.acl.equals(other.inside.acl);
     }
 
     /// Whether the client has this permission for one key or channel. The empty name stands for
@@ -156,7 +192,7 @@ public final class Access {
         if (isAdmin) return null;
         var first = new Refusal.@Nullable Forbidden[1];
         RequestDescription.forEachPart(request, part -> {
-            if (first[0] == null) first[0] = check(part);
+            if (first[0] == null) first[0] = in(part.database()).check(part);
         });
         return first[0];
     }
@@ -179,6 +215,8 @@ public final class Access {
             var refusal = check(use.writes() ? Permission.WRITE : Permission.READ, use.range());
             if (refusal != null) return refusal;
         }
+        if (request instanceof Command.Clear && !databases().isAll())
+            return forbidden("delete the keys of all databases");
         if (request instanceof Upload) return forbidden("store pieces of values");
         if (request instanceof Read.Scan scan) return checkListing(scan.prefix());
         // Only Redis clients send calls, and the row of the command has checked its `CommandKind`. So
@@ -235,7 +273,7 @@ public final class Access {
         var own = rules.stream().filter(rule -> rule.permission() == Permission.READ)
                 .map(rule -> "\"" + rule.prefix() + "\"").toList();
         return own.isEmpty()
-                ? forbidden("list keys")
+                ? forbidden(equals(inside) ? "list keys" : "use this database")
                 : new Refusal.Forbidden("this user may only list keys that start with "
                         + String.join(" or ", own));
     }
@@ -243,6 +281,7 @@ public final class Access {
     /// Returns null if the client [has][#allows(Permission, Bytes)] this permission.
     public Refusal.@Nullable Forbidden check(Permission permission, Bytes name) {
         if (allows(permission, name)) return null;
+        if (!equals(inside) && permission.isAboutKeys()) return forbidden("use this database");
         return forbidden(switch (permission) {
             case READ -> name.length() == 0 ? "read all keys" : "read this key";
             case WRITE -> name.length() == 0 ? "change all keys" : "change this key";

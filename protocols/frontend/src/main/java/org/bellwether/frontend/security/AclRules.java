@@ -15,8 +15,9 @@ import org.bellwether.api.Bytes;
 /// @param commands     the kinds of which all commands are allowed. They decide for HTTP
 /// @param globs        the other patterns
 /// @param commandRules in their order; empty if the kinds say all. Otherwise they decide for Redis clients
+/// @param databases    in which the patterns of keys count
 public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<GlobRule> globs,
-        List<CommandRule> commandRules) {
+        List<CommandRule> commandRules, DatabaseSet databases) {
     /// The rules of a new user.
     public static final AclRules NONE = new AclRules(List.of(), Set.of());
     /// The patterns `~*` and `&*`.
@@ -38,12 +39,25 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<Glob
     }
 
     public AclRules(List<Rule> patterns, Set<CommandKind> commands) {
-        this(patterns, commands, List.of(), List.of());
+        this(patterns, commands, List.of(), List.of(), DatabaseSet.ALL);
+    }
+
+    public AclRules withDatabases(DatabaseSet limited) {
+        return new AclRules(patterns, commands, globs, commandRules, limited);
+    }
+
+    /// Returns these rules as they count in a database that the user may not use.
+    AclRules withoutKeys() {
+        return new AclRules(
+                patterns.stream().filter(each -> each.permission() == Permission.CHANNEL).toList(),
+                commands,
+                globs.stream().filter(each -> each.permission() == Permission.CHANNEL).toList(),
+                commandRules, databases);
     }
 
     /// Whether these need the detailed form of their encoding.
     public boolean isDetailed() {
-        return !globs.isEmpty() || !commandRules.isEmpty();
+        return !globs.isEmpty() || !commandRules.isEmpty() || !databases.isAll();
     }
 
     /// Whether a pattern of either form gives the permission for this name, whatever commands are
@@ -68,7 +82,8 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<Glob
 
     /// Whether these rules make an administrator.
     public boolean isAdmin() {
-        return commands.containsAll(OF_ADMIN) && covers(Permission.READ, Bytes.EMPTY)
+        return databases.isAll() && commands.containsAll(OF_ADMIN)
+                && covers(Permission.READ, Bytes.EMPTY)
                 && covers(Permission.WRITE, Bytes.EMPTY);
     }
 

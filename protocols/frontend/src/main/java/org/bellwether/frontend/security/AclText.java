@@ -93,7 +93,8 @@ public final class AclText {
     /// Returns all rules in printable ASCII, for lists and logs.
     public static String describe(AclRules acl) {
         var text = new StringBuilder();
-        for (var part : List.of(keys(acl), channels(acl), commands(acl))) {
+        for (var part : List.of(keys(acl), channels(acl), acl.databases().toRule(),
+                commands(acl))) {
             if (!part.isEmpty() && !text.isEmpty()) text.append(' ');
             for (int i = 0; i < part.length(); i++) {
                 char letter = part.charAt(i);

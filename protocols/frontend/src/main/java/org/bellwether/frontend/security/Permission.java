@@ -13,6 +13,11 @@ public enum Permission {
     /// Everything, with every key and channel: the cluster, its users, backups. Has no prefix.
     ADMIN;
 
+    /// Whether the permission depends on the database.
+    public boolean isAboutKeys() {
+        return this == READ || this == WRITE;
+    }
+
     /// Whether the permission is limited to names with a prefix.
     public boolean hasPrefix() {
         return this == READ || this == WRITE || this == CHANNEL;

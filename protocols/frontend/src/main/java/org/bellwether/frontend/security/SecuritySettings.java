@@ -25,6 +25,8 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
     private static final int WITHOUT_ACL = 0;
     private static final int PLAIN_ACL = 1;
     private static final int DETAILED_ACL = 2;
+    /// From cluster version 10 on.
+    private static final int ACL_WITH_DATABASES = 3;
     /// The bits that are set if their commands are forbidden. Settings that do not know them allow the commands.
     private static final int INVERTED_BITS = bit(CommandKind.SCRIPTING);
 
@@ -67,6 +69,11 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
     /// Whether a user can log in and administer the cluster.
     boolean hasAdmin() {
         return users.stream().anyMatch(user -> user.isAdmin() && !user.passwords().isEmpty());
+    }
+
+    /// Whether a user is limited to databases, which release 0.6.0 cannot read.
+    public boolean limitsDatabases() {
+        return users.stream().anyMatch(user -> !user.aclRules().databases().isAll());
     }
 
     public SecuritySettings withRequired(boolean nowRequired) {
@@ -139,7 +146,7 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
         out.i32(rules.size());
         for (var rule : rules)
             out.u8(code(rule.permission())).bytes(rule.prefix());
-        out.u8(acl == null ? WITHOUT_ACL : acl.isDetailed() ? DETAILED_ACL : PLAIN_ACL);
+        out.u8(formOf(acl));
         if (acl == null) return;
         out.i32(acl.commands().stream().mapToInt(SecuritySettings::bit).sum() ^ INVERTED_BITS);
         if (!acl.isDetailed()) return;
@@ -149,6 +156,13 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
         out.i32(acl.commandRules().size());
         for (var rule : acl.commandRules())
             out.bool(rule.allows()).text(rule.word());
+        if (!acl.databases().isAll()) out.i32(acl.databases().bits());
+    }
+
+    private static int formOf(@Nullable AclRules acl) {
+        if (acl == null) return WITHOUT_ACL;
+        if (!acl.databases().isAll()) return ACL_WITH_DATABASES;
+        return acl.isDetailed() ? DETAILED_ACL : PLAIN_ACL;
     }
 
     private static SecuritySettings decode(Bytes content) {
@@ -172,12 +186,16 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
                 in.list(12, "passwords",
                         () -> new PasswordHash(in.bytes(), in.i32(), in.bytes())),
                 in.list(5, "rules", () -> new Rule(readPermission(in), in.bytes())));
-        return switch (in.u8()) {
+        int form = in.u8();
+        return switch (form) {
             case WITHOUT_ACL -> user;
             case PLAIN_ACL -> user.withAcl(new AclRules(user.rules(), readCommands(in)));
-            case DETAILED_ACL -> user.withAcl(new AclRules(user.rules(), readCommands(in),
-                    in.list(5, "patterns", () -> new GlobRule(readPermission(in), in.bytes())),
-                    in.list(3, "commands", () -> new CommandRule(in.bool(), in.text()))));
+            case DETAILED_ACL,
+                    ACL_WITH_DATABASES ->
+                user.withAcl(new AclRules(user.rules(), readCommands(in),
+                        in.list(5, "patterns", () -> new GlobRule(readPermission(in), in.bytes())),
+                        in.list(3, "commands", () -> new CommandRule(in.bool(), in.text())),
+                        form == DETAILED_ACL ? DatabaseSet.ALL : new DatabaseSet(in.i32())));
             default -> throw new IllegalArgumentException("ACL rules of an unknown form");
         };
     }

@@ -1,5 +1,6 @@
 package org.bellwether.frontend.security;
 
+import org.bellwether.request.RulesVersion;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -76,6 +77,11 @@ public final class SettingsChange {
             var changed = change.apply(settings);
             if (settings.hasAdmin() && !changed.hasAdmin()) {
                 refuse(new Refusal.Conflict("the cluster would have no administrator left"));
+                return;
+            }
+            if (changed.limitsDatabases() && store.cluster().rules().version() < RulesVersion.V10) {
+                refuse(new Refusal.Conflict("a user with databases needs cluster version 10;"
+                        + " upgrade all nodes, and run `bell upgrade`"));
                 return;
             }
             next = before.next(changed.encode());

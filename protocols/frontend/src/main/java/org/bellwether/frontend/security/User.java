@@ -65,6 +65,16 @@ public record User(String name, boolean enabled, List<PasswordHash> passwords, L
         return new User(name, enabled, passwords, newRules);
     }
 
+    /// Limits the permissions for keys to some databases.
+    ///
+    /// @throws IllegalArgumentException if the user is an administrator
+    public User withDatabases(DatabaseSet databases) {
+        if (databases.equals(aclRules().databases())) return this;
+        if (rules.contains(Rule.ADMIN))
+            throw new IllegalArgumentException("an administrator has all databases");
+        return withAcl(aclRules().withDatabases(databases));
+    }
+
     /// Replaces all permissions.
     public User withAcl(AclRules newAcl) {
         return new User(name, enabled, passwords, newAcl.permissions(), newAcl);

@@ -1,5 +1,8 @@
 package org.bellwether.http.routes;
 
+import org.bellwether.frontend.security.Access;
+import org.bellwether.store.ImportedRange;
+import org.bellwether.store.KeyStatistics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.HttpHeaderValues;
@@ -39,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves the membership and the events of the cluster, and the health checks of this node.
 public final class ClusterRoutes {
+    /// The share of a quota above which the status warns.
+    private static final double NEARLY_FULL = 0.9;
+
     private final KeyValueStore store;
     private final NodeSecurity security;
     private Map<String, Long> memoryLimits = Map.of();
@@ -125,6 +131,7 @@ public final class ClusterRoutes {
                 .with("rules", rules(view.rules())).with("warnings", warnings(view, isAdmin))
                 .with("security", securityMode()).with("write_limit", writeLimit())
                 .withPresent("import", importSummary(isAdmin))
+                .withPresent("quotas", quotas(exchange.store().access()))
                 .withPresent("backup", ScheduleRoutes.summary(store))
                 .withPresent("memory", memory()).reply());
     }
@@ -144,6 +151,20 @@ public final class ClusterRoutes {
             warnings.add("clients cannot write, and nothing expires, because of an import or a"
                     + " restore with --hold-expiry; see `bell import status`");
         }
+        var range = ImportedRange.in(store.settings());
+        if (range != null) {
+            warnings.add(
+                    "an import into " + (isAdmin ? range.target() : "a range") + " is unfinished"
+                            + (range.addsMissing() ? "" : ", so its keys are read-only")
+                            + "; see `bell import status`");
+        }
+        for (var use : quotaUses()) {
+            long bytesMax = use.quota().bytesMax();
+            if (isAdmin && !use.evicts() && bytesMax > 0 && use.bytes() > NEARLY_FULL * bytesMax) {
+                warnings.add(use.quota().keys() + " has " + use.bytes() + " of its " + bytesMax
+                        + " bytes; at the quota, writes that store more are refused");
+            }
+        }
         var ofBackups = ScheduleRoutes.warning(store);
         if (ofBackups != null) warnings.add(ofBackups);
         for (var failure : failedChecks.get())
@@ -152,6 +173,25 @@ public final class ClusterRoutes {
         if (settings != null && settings.authorities().size() > 1)
             warnings.add(SecurityRoutes.PREPARED);
         return warnings;
+    }
+
+    private List<KeyStatistics.QuotaUse> quotaUses() {
+        var statistics = store.statistics();
+        return statistics == null ? List.of() : statistics.quotas();
+    }
+
+    /// Returns the quotas whose keys the user may read; null if there are none.
+    private @Nullable List<JsonObject> quotas(Access access) {
+        var shown = quotaUses().stream().filter(use -> access.mayReadAll(use.quota().keys()))
+                .map(use -> {
+                    var keys = use.quota().keys();
+                    var name = keys.prefix().isEmpty()
+                            ? new JsonObject().with("database", keys.database())
+                            : new JsonObject().with("prefix", keys.prefix().toUtf8());
+                    return name.with("bytes", use.isCounted() ? use.bytes() : null)
+                            .with("limit", use.quota().bytesMax()).with("evicts", use.evicts());
+                }).toList();
+        return shown.isEmpty() ? null : shown;
     }
 
     private @Nullable JsonObject importSummary(boolean isAdmin) {

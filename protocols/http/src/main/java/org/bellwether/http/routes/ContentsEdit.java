@@ -81,7 +81,7 @@ public final class ContentsEdit {
         var key = parameters.requiredBytes("key");
         var timeout = parameters.remainingOptions(exchange.store()).timeout();
         // For a call of Redis, the store would take a pattern without permission to write.
-        var forbidden = exchange.store().access().check(Permission.WRITE, key);
+        var forbidden = exchange.store().access().in(database).check(Permission.WRITE, key);
         if (forbidden != null) {
             exchange.answer(ProblemResponse.of(new Outcome.Refused(forbidden)));
             return;

@@ -30,12 +30,17 @@ public record SessionRoutes(ClusterSecurity security) {
                 .with("node", client.node().self().name())
                 .with("admin", access.isAdmin())
                 .with("metrics", access.allows(Permission.METRICS, Bytes.EMPTY))
+                .with("database", firstDatabase(access))
                 .with("read", prefixes(access, Permission.READ))
                 .with("write", prefixes(access, Permission.WRITE));
     }
 
+    private static int firstDatabase(Access access) {
+        return access.databases().numbers().stream().findFirst().orElse(0);
+    }
+
     private static List<JsonObject> prefixes(Access access, Permission permission) {
-        return access.prefixesWith(permission).stream()
+        return access.in(firstDatabase(access)).prefixesWith(permission).stream()
                 .map(prefix -> new JsonObject().withBytes("prefix", prefix)).toList();
     }
 

@@ -1,5 +1,7 @@
 package org.bellwether.http.routes;
 
+import org.bellwether.frontend.security.AclRules;
+import org.bellwether.frontend.security.DatabaseSet;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -22,12 +24,14 @@ import org.jspecify.annotations.Nullable;
 final class UserChange {
     private static final int BODY_BYTES_MAX = 64 * 1024;
     private static final String BASE64 = "_b64";
+    private static final String DATABASES = "databases";
 
     private @Nullable Boolean enabled;
     private @Nullable String password;
     private boolean wantsNewPassword;
     private boolean keepsPasswords;
     private @Nullable List<Rule> rules;
+    private DatabaseSet databases = DatabaseSet.ALL;
 
     private UserChange() {}
 
@@ -69,10 +73,14 @@ final class UserChange {
         }
     }
 
-    private static List<Rule> readRules(Map<?, ?> rights) {
+    private List<Rule> readRules(Map<?, ?> rights) {
         var rules = new ArrayList<Rule>();
         rights.forEach((name, value) -> {
             var field = String.valueOf(name);
+            if (field.equals(DATABASES)) {
+                databases = readDatabases(as(List.class, value));
+                return;
+            }
             boolean isBase64 = field.endsWith(BASE64);
             var permission = permission(
                     isBase64 ? field.substring(0, field.length() - BASE64.length()) : field);
@@ -90,6 +98,14 @@ final class UserChange {
         return rules;
     }
 
+    private static DatabaseSet readDatabases(List<?> numbers) {
+        try {
+            return DatabaseSet.parse(numbers.stream().map(String::valueOf).toList());
+        } catch (IllegalArgumentException invalid) {
+            throw BadRequest.of(String.valueOf(invalid.getMessage()));
+        }
+    }
+
     private static <T> T as(Class<T> type, @Nullable Object value) {
         if (value != null && type.isInstance(value)) return type.cast(value);
         throw new IllegalArgumentException("expected a " + type.getSimpleName());
@@ -99,7 +115,7 @@ final class UserChange {
         for (var permission : Permission.values())
             if (name(permission).equals(name)) return permission;
         throw BadRequest.of("there is no permission '" + Bytes.utf8(name)
-                + "', but read, write, channel, metrics and admin");
+                + "', but read, write, channel, metrics, admin and databases");
     }
 
     private static String name(Permission permission) {
@@ -122,7 +138,7 @@ final class UserChange {
     User apply(String name, @Nullable User before, @Nullable PasswordHash hash) {
         var user = before == null ? new User(name, true, List.of(), List.of()) : before;
         if (enabled != null) user = user.withEnabled(enabled);
-        if (rules != null) user = user.withRules(rules);
+        if (rules != null) user = user.withRules(rules).withDatabases(databases);
         if (hash == null) return user;
         var passwords = new ArrayList<>(List.of(hash));
         if (keepsPasswords) {
@@ -142,7 +158,11 @@ final class UserChange {
             else
                 permissions.with(name(permission), !prefixes.isEmpty());
         }
-        var acl = user.acl();
+        var limit = user.aclRules().databases();
+        permissions.withPresent(DATABASES, limit.isAll() ? null : limit.numbers());
+        boolean isSaid = !limit.isAll()
+                && user.aclRules().equals(AclRules.of(user.rules()).withDatabases(limit));
+        var acl = isSaid ? null : user.acl();
         return new JsonObject().with("name", user.name()).with("enabled", user.enabled())
                 .with("passwords", user.passwords().size()).with("rights", permissions)
                 .withPresent("acl", acl == null ? null : AclText.describe(acl));

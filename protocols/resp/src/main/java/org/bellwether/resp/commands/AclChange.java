@@ -1,5 +1,6 @@
 package org.bellwether.resp.commands;
 
+import org.bellwether.frontend.security.DatabaseSet;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class AclChange {
     private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
     private static final Pattern KEY_PERMISSIONS = Pattern.compile("%[RWrw]+");
+    private static final Pattern DATABASES = Pattern.compile("(?i)db=[0-9]++(?:,[0-9]++)*+");
     private static final int QUOTED_CHARS_MAX = 128;
 
     private final SecuritySettings settings;
@@ -39,6 +41,7 @@ final class AclChange {
     private final Set<Rule> patterns;
     private final Set<GlobRule> globs;
     private final CommandRuleList commands;
+    private DatabaseSet databases;
     private boolean enabled;
 
     /// @throws IllegalArgumentException if no user can have this name
@@ -49,6 +52,7 @@ final class AclChange {
                 ? new User(name, false, List.of(), List.of()).withAcl(AclRules.NONE)
                 : stored;
         enabled = before.enabled();
+        databases = before.aclRules().databases();
         passwords = new ArrayList<>(before.passwords());
         patterns = new LinkedHashSet<>(before.aclRules().patterns());
         globs = new LinkedHashSet<>(before.aclRules().globs());
@@ -83,7 +87,7 @@ final class AclChange {
                 default -> applyKeyword(rule);
             }
         }
-        var acl = commands.rulesWith(List.copyOf(patterns), List.copyOf(globs));
+        var acl = commands.rulesWith(List.copyOf(patterns), List.copyOf(globs), databases);
         var user = before.withEnabled(enabled).withPasswords(passwords);
         return acl.equals(before.aclRules()) ? user : user.withAcl(acl);
     }
@@ -102,19 +106,32 @@ final class AclChange {
             case "resetchannels" -> removePatterns(permission -> permission == Permission.CHANNEL);
             case "allkeys" -> addKeys("~*");
             case "allchannels" -> addChannels("&*");
+            case "alldbs" -> databases = DatabaseSet.ALL;
+            case "resetdbs" -> databases = DatabaseSet.NONE;
             case "allcommands" -> changeCommands("+@all");
             case "nocommands" -> changeCommands("-@all");
             case "reset" -> {
                 enabled = false;
                 passwords.clear();
                 removePatterns(_ -> true);
+                databases = DatabaseSet.ALL;
                 changeCommands("-@all");
             }
             case "nopass" -> throw refusal(rule, "Every user needs a password");
             // There are no selectors, and `RESTORE` always checks its payload.
             case "clearselectors", "sanitize-payload", "skip-sanitize-payload" -> {
             }
-            default -> throw refusal(rule, "Syntax error");
+            default -> databases = databasesIn(rule);
+        }
+    }
+
+    /// As in Valkey, `db=` replaces the databases so far.
+    private static DatabaseSet databasesIn(String rule) {
+        if (!DATABASES.matcher(rule).matches()) throw refusal(rule, "Syntax error");
+        try {
+            return DatabaseSet.parse(List.of(rule.substring("db=".length()).split(",", -1)));
+        } catch (IllegalArgumentException invalid) {
+            throw refusal(rule, String.valueOf(invalid.getMessage()));
         }
     }
 

@@ -214,6 +214,7 @@ final class AclCommands {
         var channels = AclText.channels(acl);
         if (!channels.equals("&*")) words.add("resetchannels");
         words.add(channels);
+        words.add(acl.databases().toRule());
         words.add(AclText.commands(acl));
         words.removeIf(String::isEmpty);
         return String.join(" ", words);
@@ -227,7 +228,7 @@ final class AclCommands {
         }
         var acl = user.aclRules();
         var flags = flags(session, user);
-        out.map(6);
+        out.map(acl.databases().isAll() ? 6 : 7);
         out.bulkString("flags");
         out.set(flags.size());
         flags.forEach(out::bulkString);
@@ -239,6 +240,10 @@ final class AclCommands {
         out.bulkString(AclText.keys(acl));
         out.bulkString("channels");
         out.bulkString(AclText.channels(acl));
+        if (!acl.databases().isAll()) {
+            out.bulkString("databases");
+            out.bulkString(acl.databases().toRule());
+        }
         out.bulkString("selectors");
         out.array(0);
     }
@@ -253,7 +258,8 @@ final class AclCommands {
             throw new CommandError("ERR Command '" + tried.text(0) + "' not found");
         var invalid = table.refusal(command, tried);
         if (invalid != null) throw new CommandError(invalid);
-        var refused = refusedPart(session, Access.of(user).ofRedis(), command, tried);
+        var refused = refusedPart(session, Access.of(user).ofRedis().in(session.database()),
+                command, tried);
         if (refused == null) {
             out.ok();
         } else {
@@ -273,6 +279,7 @@ final class AclCommands {
         var refused = command.permissions().refusalOf(denial, access, tried);
         return switch (refused.kind()) {
             case COMMAND -> whole;
+            case DATABASE -> "access the database";
             case CHANNEL -> "access the '" + refused.name() + "' channel";
             case KEY -> "access the '" + refused.name() + "' key";
         };

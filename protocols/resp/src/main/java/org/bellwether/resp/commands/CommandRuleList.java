@@ -1,5 +1,6 @@
 package org.bellwether.resp.commands;
 
+import org.bellwether.frontend.security.DatabaseSet;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -54,13 +55,14 @@ final class CommandRuleList {
         return table.all().filter(command -> command.permissions().words().contains(word)).toList();
     }
 
-    AclRules rulesWith(List<Rule> patterns, List<GlobRule> globs) {
+    AclRules rulesWith(List<Rule> patterns, List<GlobRule> globs, DatabaseSet databases) {
         if (!isChanged)
-            return new AclRules(patterns, before.commands(), globs, before.commandRules());
+            return new AclRules(patterns, before.commands(), globs, before.commandRules(),
+                    databases);
         var kinds = EnumSet.noneOf(CommandKind.class);
         for (var rule : rules)
             AclText.apply(rule.allows(), rule.word(), kinds);
-        var plain = new AclRules(patterns, kinds, globs, List.of());
+        var plain = new AclRules(patterns, kinds, globs, List.of(), databases);
         boolean isHalfAdmin = asksForAdmin && kinds.contains(CommandKind.ADMIN) && !plain.isAdmin();
         if (!isHalfAdmin && rules.stream().allMatch(this::isSaidByKinds)) return plain;
         var whole = EnumSet.allOf(CommandKind.class);
@@ -68,7 +70,7 @@ final class CommandRuleList {
         table.all().map(ServedCommand::permissions)
                 .filter(each -> each.kind() != null && !each.isAllowedBy(rules))
                 .forEach(each -> whole.remove(each.kind()));
-        return new AclRules(patterns, whole, globs, rules);
+        return new AclRules(patterns, whole, globs, rules, databases);
     }
 
     /// `@connection` also has `CLIENT KILL` and the like, which stay with the administrators.

@@ -1,5 +1,7 @@
 package org.bellwether.resp.commands;
 
+import org.bellwether.api.Limits;
+import org.bellwether.store.KeySelection;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.ALLOW_BUSY;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
@@ -84,6 +86,11 @@ final class ExportCommands {
                 case "rdb-format" -> state.format = formatOf(arguments.text(i + 1));
                 case "rdb-key" ->
                     state.only = new Export.OneKey(session.database(), arguments.bytes(i + 1));
+                case "rdb-prefix" ->
+                    state.keys = new KeySelection(arguments.bytes(i + 1), state.keys.database());
+                case "rdb-database" -> state.keys = new KeySelection(state.keys.prefix(),
+                        (int) arguments.integer(i + 1, 0, Limits.DATABASES - 1,
+                                "ERR DB index is out of range"));
                 case "listening-port", "ip-address", "version" -> {
                 }
                 default -> throw new CommandError(
@@ -150,7 +157,8 @@ final class ExportCommands {
         var state = session.replica();
         return new Export.Request(ClientLine.remote(session), formatFor(session, isPartial),
                 isPartial ? ExportStreamId.create(clusterOf(session)) : null, state.knowsMark,
-                !state.wantsOnlyFile && state.only == null, state.only);
+                !state.wantsOnlyFile && state.only == null && state.keys.isAll(), state.keys,
+                state.only);
     }
 
     /// Returns null if the data decides. A replica must be able to load each later snapshot too.

@@ -1,5 +1,7 @@
 package org.bellwether.resp.commands;
 
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.request.RulesVersion;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
 
@@ -41,6 +43,8 @@ final class ImportCommands {
                         .exclusive(ImportCommands::apply)
                         .cost("That of the commands.")
                         .since(SINCE, "Performs commands and records the position, as one write."),
+                row("ranges", 2).immediate(ImportCommands::ranges)
+                        .since(SINCE, "Fails unless the cluster can import a range of keys."),
                 row("state", 2).exclusive(ImportCommands::state)
                         .since(SINCE, "Returns the position of an unfinished import.")))
                 .since(SINCE, "Commands for `bell import`."));
@@ -50,6 +54,12 @@ final class ImportCommands {
         return SERVER.command("import|" + name, arity, ADMIN, NOSCRIPT)
                 .needs(AccessRequirement.ADMIN)
                 .with(ServedCommand.Trait.NOT_IN_TRANSACTION);
+    }
+
+    private static void ranges(Session session, Arguments arguments, ReplyWriter out) {
+        if (session.server().store().cluster().rules().version() < RulesVersion.V10)
+            throw new CommandError("ERR the cluster version is below 10");
+        out.ok();
     }
 
     private static void state(RespRequest request) {

@@ -1,5 +1,6 @@
 package org.bellwether.resp.commands;
 
+import org.bellwether.store.KeySelection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,6 +60,7 @@ final class InfoCommand {
     private final String mode;
     /// Whether the client may read all keys, and so may know how many there are and how they are used.
     private final boolean showsKeys;
+    private final Access access;
     /// For each database.
     private final long[] keyCounts;
     private final KeyStatistics.@Nullable Usage usage;
@@ -73,7 +75,8 @@ final class InfoCommand {
         this.mode = mode;
         this.usage = server.node().usage();
         this.keyCounts = keyCounts;
-        this.showsKeys = access.allows(Permission.READ, Bytes.EMPTY);
+        this.access = access;
+        this.showsKeys = access.mayReadAll(KeySelection.ALL);
     }
 
     static List<ServedCommand> rows(NodeScripts scripts) {
@@ -355,8 +358,8 @@ final class InfoCommand {
     }
 
     private void keyspace() {
-        if (!showsKeys) return;
         for (int database = 0; database < keyCounts.length; database++) {
+            if (!access.in(database).allowsAll(Permission.READ, Bytes.EMPTY)) continue;
             long keys = keyCounts[database];
             long expiring = usage == null ? 0 : usage.expiring().get(database);
             // Expired keys are no keys any more, although their rows still count as expiring.

@@ -108,6 +108,7 @@ final class ScanCommands {
     private static void scan(RespRequest request) {
         var options = scanOptions(request.arguments());
         var cursors = request.session().server().cursors();
+        int database = request.session().database();
         long cursor = options.cursor;
         var prefix = options.pattern.prefix();
         int pageSize = (int) Math.min(options.count, Limits.SCAN_KEYS_MAX);
@@ -115,14 +116,14 @@ final class ScanCommands {
             var page = (Result.TypedPage) result;
             var keys = page.keys();
             out.array(2);
-            out.bulkString(keys.size() < pageSize ? 0 : cursors.add(keys.getLast()));
+            out.bulkString(keys.size() < pageSize ? 0 : cursors.add(database, keys.getLast()));
             ReplyFormats.writeKeys(options.matching(page), out);
         });
         Consumer<@Nullable Bytes> readPage = after -> ReadablePage.read(request,
                 new Read.Scan(prefix, after, pageSize), request);
         var after = cursor == 0
                 ? null
-                : ifReadable(request.session().access(), cursors.key(cursor));
+                : ifReadable(request.session().access(), cursors.key(database, cursor));
         if (cursor == 0 || after != null) {
             readPage.accept(after);
         } else {
@@ -153,7 +154,8 @@ final class ScanCommands {
         });
         new RandomKey(request)
                 .readPage(ifReadable(request.session().access(),
-                        request.session().server().cursors().lastRandomKey()));
+                        request.session().server().cursors()
+                                .lastRandomKey(request.session().database())));
     }
 
     /// A page can be older than this client's last write, so it can contain deleted keys. Each candidate is therefore
@@ -185,7 +187,7 @@ final class ScanCommands {
         private void choose(List<Bytes> page, boolean fromStart, Revision at) {
             var cursors = request.session().server().cursors();
             if (page.isEmpty()) {
-                cursors.setLastRandomKey(null);
+                cursors.setLastRandomKey(request.session().database(), null);
                 if (fromStart) {
                     request.accept(new Outcome.Applied(new Result.Page(List.of()), at));
                 } else {
@@ -199,7 +201,7 @@ final class ScanCommands {
                 if (!(found instanceof Outcome.Applied(Result.Amount(var count), var countedAt))) {
                     request.accept(found);
                 } else if (count > 0) {
-                    cursors.setLastRandomKey(key);
+                    cursors.setLastRandomKey(request.session().database(), key);
                     request.accept(new Outcome.Applied(new Result.Page(List.of(key)), countedAt));
                 } else {
                     choose(fromStart ? page : new ArrayList<>(), fromStart, at);

@@ -44,7 +44,7 @@ final class ScriptScans {
     static void scan(ScriptContext script, Arguments arguments, ReplyWriter out) {
         var listing = new ScriptScans(script, ScanCommands.scanOptions(arguments));
         var last = listing.collect(listing.keyOfCursor());
-        long cursor = last == null ? 0 : script.cursors().add(last);
+        long cursor = last == null ? 0 : script.cursors().add(script.database(), last);
         out.array(2);
         out.bulkString(cursor);
         ReplyFormats.writeKeys(listing.found, out);
@@ -52,7 +52,7 @@ final class ScriptScans {
 
     static void randomkey(ScriptContext script, Arguments arguments, ReplyWriter out) {
         var after = ScanCommands.ifReadable(script.access(),
-                script.cursors().lastRandomKey());
+                script.cursors().lastRandomKey(script.database()));
         int steps = ScanCommands.randomSteps();
         var keys = readablePage(script, new Read.Scan(after, steps)).keys();
         if (keys.isEmpty() && after != null)
@@ -62,7 +62,7 @@ final class ScriptScans {
             return;
         }
         var key = keys.getLast();
-        script.cursors().setLastRandomKey(key);
+        script.cursors().setLastRandomKey(script.database(), key);
         out.bulkString(key);
     }
 
@@ -92,7 +92,7 @@ final class ScriptScans {
         long cursor = options.cursor();
         if (cursor == 0) return null;
         var known = ScanCommands.ifReadable(script.access(),
-                script.cursors().key(cursor));
+                script.cursors().key(script.database(), cursor));
         if (known != null) return known;
         Bytes after = null;
         while (true) {

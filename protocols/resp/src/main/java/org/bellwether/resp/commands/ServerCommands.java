@@ -1,5 +1,6 @@
 package org.bellwether.resp.commands;
 
+import org.bellwether.store.KeySelection;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.FAST;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
@@ -8,8 +9,6 @@ import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import org.bellwether.api.Bytes;
-import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.permissions.AccessRequirement;
@@ -68,7 +67,7 @@ final class ServerCommands {
         figures.put("total.allocated", heapBytes);
         figures.put("clients.normal", server.memory().bytesOfAllPorts());
         var usage = server.node().usage();
-        if (usage != null && session.access().allows(Permission.READ, Bytes.EMPTY)) {
+        if (usage != null && session.access().mayReadAll(KeySelection.ALL)) {
             long keys = usage.keys().stream().mapToLong(Long::longValue).sum();
             figures.put("keys.count", keys);
             figures.put("keys.bytes-per-key", usage.bytes() / Math.max(1, keys));

@@ -38,7 +38,7 @@ public final class CursorSearch implements Consumer<Outcome> {
     public static void start(RespRequest request, Bytes prefix, long cursor,
             Consumer<@Nullable Bytes> found) {
         var search = new CursorSearch(request, prefix, cursor, found);
-        var latest = request.session().server().cursors().latest();
+        var latest = request.session().server().cursors().latest(request.session().database());
         search.fromStart = latest == null;
         search.readPage(latest);
     }

@@ -1,5 +1,6 @@
 package org.bellwether.resp.permissions;
 
+import org.bellwether.store.KeySelection;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
@@ -65,7 +66,7 @@ final class AppConfigPermissions {
     }
 
     private static boolean hasAllKeys(Access access) {
-        return access.allowsAll(Permission.READ, Bytes.EMPTY)
+        return access.mayReadAll(KeySelection.ALL)
                 && access.allowsAll(Permission.WRITE, Bytes.EMPTY) && !isRestricted(access);
     }
 

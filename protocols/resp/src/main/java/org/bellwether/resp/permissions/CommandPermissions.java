@@ -88,6 +88,8 @@ public record CommandPermissions(CommandSpec spec, AccessRequirement requirement
             return AppConfigPermissions.denialOfAdministration(spec, access, context.settings());
         if (!isAllowed || requirement == AccessRequirement.ANY_WRITE && !access.mayWriteAnyKey())
             return Denial.ofCommand(spec.name());
+        if (!DatabasePermissions.allows(access.databases(), spec, context.database(), arguments))
+            return Denial.DATABASE;
         return requirement.refusedChannel(access, arguments) == null ? null : Denial.CHANNELS;
     }
 
@@ -101,9 +103,10 @@ public record CommandPermissions(CommandSpec spec, AccessRequirement requirement
                     : kind == null || access.allows(kind);
         if (!isAllowedBy(access.commandRules())) return false;
         // These commands show or change what belongs to other users.
-        return kind != CommandKind.ADMIN || access.hasPattern(Permission.READ, Bytes.EMPTY)
-                && (!Collections.disjoint(words, OBSERVING)
-                        || access.hasPattern(Permission.WRITE, Bytes.EMPTY));
+        return kind != CommandKind.ADMIN
+                || access.databases().isAll() && access.hasPattern(Permission.READ, Bytes.EMPTY)
+                        && (!Collections.disjoint(words, OBSERVING)
+                                || access.hasPattern(Permission.WRITE, Bytes.EMPTY));
     }
 
     /// The last rule that names the command decides. `-@all` leaves the commands without a kind, which
@@ -125,7 +128,7 @@ public record CommandPermissions(CommandSpec spec, AccessRequirement requirement
     /// Whether `CLIENT LIST` shows the connections of other users.
     public static boolean seesAllClients(Access access) {
         return access.isAdmin()
-                || access.hasRuleFor(OF_CLIENT_LIST)
+                || access.hasRuleFor(OF_CLIENT_LIST) && access.databases().isAll()
                         && access.hasPattern(Permission.READ, Bytes.EMPTY);
     }
 
@@ -139,6 +142,7 @@ public record CommandPermissions(CommandSpec spec, AccessRequirement requirement
     public RefusedName refusalOf(Denial denial, Access access, Arguments arguments) {
         var name = switch (denial.kind()) {
             case COMMAND -> null;
+            case DATABASE -> Bytes.utf8(spec.name());
             case CHANNEL -> requirement.refusedChannel(access, arguments);
             case KEY -> {
                 var key = refusedKey(access, arguments);

@@ -10,10 +10,14 @@ public record Denial(Kind kind, String text) {
     static final Denial CHANNELS = new Denial(Kind.CHANNEL,
             START + "access one of the channels used as arguments");
 
+    /// In the words of Valkey.
+    static final Denial DATABASE = new Denial(Kind.DATABASE, "No permissions to access database");
+
     public enum Kind {
         COMMAND("no permission to execute the command or subcommand"), KEY(
                 "no permission to touch the specified keys"), CHANNEL(
-                        "no permission to access one of the channels used as arguments");
+                        "no permission to access one of the channels used as arguments"), DATABASE(
+                                "no permission to access the database");
 
         private final String lostInTransaction;
 

@@ -41,12 +41,19 @@ public final class ChannelPermissions {
                 .mapToObj(database -> Bytes.utf8(start + database + "__:")).toList();
     }
 
-    /// Returns the length of the prefix with which the channel begins; 0 if there is none.
-    private static int prefixLength(Bytes channel, List<Bytes> prefixes) {
-        if (channel.length() == 0 || channel.array()[0] != '_') return 0;
-        for (var prefix : prefixes)
-            if (channel.startsWith(prefix)) return prefix.length();
-        return 0;
+    /// Returns the database with whose prefix the channel begins; -1 if there is none.
+    private static int databaseOf(Bytes channel, List<Bytes> prefixes) {
+        if (channel.length() == 0 || channel.array()[0] != '_') return -1;
+        for (int database = 0; database < prefixes.size(); database++)
+            if (channel.startsWith(prefixes.get(database))) return database;
+        return -1;
+    }
+
+    /// Whether the channel has the events of a database that the user may not use.
+    private static boolean isForeign(Access access, Bytes channel) {
+        if (access.databases().isAll()) return false;
+        int database = Math.max(databaseOf(channel, KEYSPACE), databaseOf(channel, KEYEVENT));
+        return database >= 0 && !access.databases().contains(database);
     }
 
     private static List<Bytes> bytes(String... texts) {
@@ -60,7 +67,7 @@ public final class ChannelPermissions {
 
     /// An event of Sentinel sends the clients of all users to another address, so only administrators may publish one.
     public static boolean mayPublish(Access access, Bytes channel) {
-        return access.allows(Permission.CHANNEL, channel)
+        return access.allows(Permission.CHANNEL, channel) && !isForeign(access, channel)
                 && (access.isAdmin() || !SENTINEL_EVENTS.contains(channel));
     }
 
@@ -79,9 +86,10 @@ public final class ChannelPermissions {
     /// Whether the user may know that the channel exists. The name of a keyspace channel contains a key.
     public static boolean maySee(Access access, Bytes channel) {
         if (!access.allows(Permission.CHANNEL, channel)) return SENTINEL_EVENTS.contains(channel);
-        int keyAt = access.isAdmin() ? 0 : prefixLength(channel, KEYSPACE);
-        return keyAt == 0 || access.allows(Permission.READ,
-                Bytes.wrap(Arrays.copyOfRange(channel.array(), keyAt, channel.length())));
+        int database = access.isAdmin() ? -1 : databaseOf(channel, KEYSPACE);
+        if (database < 0) return !isForeign(access, channel);
+        return access.in(database).allows(Permission.READ, Bytes.wrap(Arrays
+                .copyOfRange(channel.array(), KEYSPACE.get(database).length(), channel.length())));
     }
 
     /// Whether the message is held back because the user has its subscription only for the sake of
@@ -94,8 +102,8 @@ public final class ChannelPermissions {
 
     /// The message on a keyevent channel is a key.
     static boolean mayReceive(Access access, Bytes channel, Bytes message) {
+        int database = databaseOf(channel, KEYEVENT);
         return maySee(access, channel)
-                && (prefixLength(channel, KEYEVENT) == 0
-                        || access.allows(Permission.READ, message));
+                && (database < 0 || access.in(database).allows(Permission.READ, message));
     }
 }

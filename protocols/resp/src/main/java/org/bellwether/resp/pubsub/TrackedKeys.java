@@ -121,12 +121,16 @@ public final class TrackedKeys implements ChangeFeed.Follower {
         return false;
     }
 
-    /// Like Redis, does not distinguish between databases.
+    /// Like Redis, does not distinguish between the databases that a client may use.
     @Override
     public void happened(KeyEvent event) {
         for (var client : remove(event.key())) {
-            client.forget(event.key());
-            client.onCopyChanged(event);
+            if (client.mayUse(event.database())) {
+                client.forget(event.key());
+                client.onCopyChanged(event);
+            } else {
+                onRead(event.key(), client);
+            }
         }
         for (var client : broadcastClients)
             client.onChanged(event);

@@ -234,6 +234,10 @@ public final class Tracking {
         connection.activate();
     }
 
+    boolean mayUse(int database) {
+        return connection.login().access().databases().contains(database);
+    }
+
     /// Called when a key that the client has read was changed.
     void onCopyChanged(KeyEvent event) {
         if (sparesOwnWrites())
@@ -274,7 +278,8 @@ public final class Tracking {
     /// Called for each change while the client tracks prefixes.
     void onChanged(KeyEvent event) {
         var key = event.key();
-        if (options == null || !connection.login().access().ofRedis().allows(Permission.READ, key))
+        if (options == null || !connection.login().access().ofRedis().in(event.database())
+                .allows(Permission.READ, key))
             return;
         for (var prefix : options.prefixes()) {
             if (!startsWith(key, prefix)) continue;

@@ -10,8 +10,6 @@ import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.store.RedisStore;
-import org.bellwether.api.Outcome;
-import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.fields.PopId;
@@ -173,13 +171,6 @@ public final class ClientScript implements PoppingScript {
             session.server().clientPort().refusedWrites().add(error.substring("ERR ".length()));
         else
             scripts.logStopped(error);
-    }
-
-    /// Whether the script has met a limit, or an error that Redis does not have.
-    static boolean wasStopped(Outcome outcome) {
-        return outcome instanceof Outcome.Applied(Result.Output(var bytes), var _)
-                ? ScriptOutput.isStopped(bytes)
-                : outcome instanceof Outcome.Refused(Refusal.OverLimit _);
     }
 
     private static ScriptOutput decode(Result result) {

@@ -112,12 +112,7 @@ record EvalCommand(NodeScripts scripts, Source source,
 
     /// Called when a read has run. It has waited until this node was up to date, so the function may
     /// be newer than the one whose flags made it a read.
-    ///
-    /// A read has the small limits of the event loop, and cannot list keys. The leader runs it
-    /// again with the limits of a write, and it stays unable to write there.
     private boolean mustRepeatAsWrite(RespRequest request, Outcome read) {
-        if (ClientScript.wasStopped(read))
-            return true;
         return read instanceof Outcome.Applied && !request.parsed().onlyReads();
     }
 

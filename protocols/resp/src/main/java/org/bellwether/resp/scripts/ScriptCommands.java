@@ -105,7 +105,8 @@ public final class ScriptCommands {
         return SCRIPTING.command(name, 2, NOSCRIPT, ALLOW_BUSY)
                 .tips(ALL_SHARDS, "response_policy:one_succeeded").needs(AccessRequirement.LOGIN)
                 .exclusive(ScriptCommands::kill, (_, _, out) -> out.error(NOT_BUSY))
-                .since(since, "Stops the script that the leader is running, and drops its writes.");
+                .since(since,
+                        "Stops a slow read-only script of this node, or else the script that the leader is running, and drops its writes.");
     }
 
     private static void kill(RespRequest request) {

@@ -101,20 +101,6 @@ sealed interface ScriptOutput {
         return in.u8() == FORMAT && in.u8() == KEPT ? in.i32() : 0;
     }
 
-    /// Whether a valid output is [Stopped], with or without its time. It copies no replies.
-    static boolean isStopped(Bytes bytes) {
-        var in = new FieldReader(bytes.array());
-        in.u8();
-        int kind = in.u8();
-        if (kind == TIMED) {
-            in.i64();
-            in.revision();
-            in.revision();
-            kind = in.u8();
-        }
-        return kind == STOPPED;
-    }
-
     private static ScriptOutput read(int kind, FieldReader in) {
         return switch (kind) {
             case FINISHED -> new Finished(in.list(10, "replies", () -> readReply(in)),

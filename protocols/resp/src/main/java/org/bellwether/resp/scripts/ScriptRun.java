@@ -87,7 +87,7 @@ final class ScriptRun implements ScriptContext {
 
     @Override
     public Access access() {
-        return access;
+        return access.in(database);
     }
 
     @Override
@@ -223,7 +223,7 @@ final class ScriptRun implements ScriptContext {
         if (!command.spec().accepts(arguments.count()))
             throw new CommandError("ERR Wrong number of args calling Redis command from script");
         if (command.is(CommandFlag.NOSCRIPT)) throw new CommandError(NOT_ALLOWED);
-        var denial = command.permissions().denialBeforeStart(access, this, arguments);
+        var denial = command.permissions().denialBeforeStart(access(), this, arguments);
         if (denial != null) throw denied(denial, command, arguments);
         var node = host.node();
         if (node != null && node.monitors().isActive()) withLoop(() -> {
@@ -273,7 +273,7 @@ final class ScriptRun implements ScriptContext {
         var command = host.commands().find(arguments);
         if (command == null) return null;
         if (command.spec().accepts(arguments.count()))
-            return command.denial(access, this, arguments) == null;
+            return command.denial(access(), this, arguments) == null;
         return command.permissions().allowsCommand(access);
     }
 
@@ -298,7 +298,8 @@ final class ScriptRun implements ScriptContext {
     }
 
     private CommandError denied(Denial denial, ServedCommand command, Arguments arguments) {
-        var refused = command.permissions().refusalOf(denial, access, arguments).inLog("lua", user);
+        var refused = command.permissions().refusalOf(denial, access(), arguments).inLog("lua",
+                user);
         var node = host.node();
         if (node != null) withLoop(() -> {
             node.statistics().aclLog().add(refused, "");
@@ -307,6 +308,7 @@ final class ScriptRun implements ScriptContext {
         return new CommandError(DENIED + switch (denial.kind()) {
             case COMMAND -> "run this command or subcommand";
             case KEY -> "access at least one of the keys mentioned in the command arguments";
+            case DATABASE -> "access this database";
             case CHANNEL -> "publish to the channel mentioned in the command";
         });
     }
@@ -402,9 +404,9 @@ final class ScriptRun implements ScriptContext {
         if (scan.prefix().length() > host.store().limits().keyBytesMax())
             return new Result.TypedPage(List.of(), List.of());
         var page = draft.scan(new Read.ScanDatabase(database, scan));
-        // The leader runs a read again that has ended in this way.
+        // The node runs such a read again, on a view.
         if (page == null)
-            throw new ScriptStoppedException("ERR a read cannot list keys on this node");
+            throw new ScriptStoppedException("ERR a script cannot list keys on the event loop");
         return page;
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.resp.session;
 
+import org.bellwether.api.Limits;
 import org.bellwether.store.NodeLimits;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,8 +23,8 @@ public final class Cursors {
             return size() > NodeLimits.RESP_CURSORS_MAX;
         }
     };
-    private @Nullable Bytes latest;
-    private @Nullable Bytes lastRandomKey;
+    private final @Nullable Bytes[] latest = new Bytes[Limits.DATABASES];
+    private final @Nullable Bytes[] lastRandomKeys = new Bytes[Limits.DATABASES];
 
     /// Returns the cursor that stands for a key, never 0. It must not change between versions of the program.
     public static long of(byte[] key) {
@@ -37,32 +38,38 @@ public final class Cursors {
     /// Creates a cursor.
     ///
     /// @param key the last key of the page
-    public synchronized long add(Bytes key) {
+    public synchronized long add(int database, Bytes key) {
         long cursor = of(key.array());
         // If two keys have the same cursor, the scan may return keys again, but must not miss any.
-        latest = keys.merge(cursor, key, (one, other) -> one.compareTo(other) < 0 ? one : other);
+        latest[database] = keys.merge(idOf(database, cursor), key,
+                (one, other) -> one.compareTo(other) < 0 ? one : other);
         return cursor;
     }
 
     /// The last key of the page; null if this node does not know the cursor.
     @Nullable
-    public synchronized Bytes key(long cursor) {
-        return keys.get(cursor);
+    public synchronized Bytes key(int database, long cursor) {
+        return keys.get(idOf(database, cursor));
+    }
+
+    /// A cursor must not tell of a key in another database.
+    private static long idOf(int database, long cursor) {
+        return cursor * Limits.DATABASES + database;
     }
 
     /// The key of the cursor that was created last; null if there is none.
     @Nullable
-    public synchronized Bytes latest() {
-        return latest;
+    public synchronized Bytes latest(int database) {
+        return latest[database];
     }
 
     /// Where `RANDOMKEY` goes on; null for the first key.
     @Nullable
-    public synchronized Bytes lastRandomKey() {
-        return lastRandomKey;
+    public synchronized Bytes lastRandomKey(int database) {
+        return lastRandomKeys[database];
     }
 
-    public synchronized void setLastRandomKey(@Nullable Bytes key) {
-        lastRandomKey = key;
+    public synchronized void setLastRandomKey(int database, @Nullable Bytes key) {
+        lastRandomKeys[database] = key;
     }
 }

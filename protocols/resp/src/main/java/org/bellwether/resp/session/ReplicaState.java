@@ -1,5 +1,6 @@
 package org.bellwether.resp.session;
 
+import org.bellwether.store.KeySelection;
 import org.bellwether.archive.exporting.Export;
 import org.bellwether.redis.dump.RdbFormat;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ public final class ReplicaState {
     public boolean wantsOnlyFile;
     /// Null for the cluster's setting.
     public @Nullable RdbFormat format;
+    public KeySelection keys = KeySelection.ALL;
     public Export.@Nullable OneKey only;
     public @Nullable Export export;
 }

@@ -73,7 +73,7 @@ public record ServedCommand(CommandSpec spec, CommandNames<ServedCommand> subcom
         if (planner == null)
             return permissions.refusedKey(access, arguments) == null ? null : Denial.KEYS;
         try {
-            var refusal = access.check(planner.plan(context, arguments).step());
+            var refusal = access.check(planner.planInDatabase(context, arguments).step());
             return refusal == null ? null : permissions.describe(refusal);
         } catch (CommandError invalid) {
             return null;

@@ -63,9 +63,9 @@ public final class Session implements CommandContext {
         return auth;
     }
 
-    /// Returns what the client may do.
+    /// Returns what the client may do in the selected database.
     public Access access() {
-        return auth.access();
+        return auth.access().in(database());
     }
 
     public SessionReads reads() {

@@ -14,19 +14,22 @@ import org.bellwether.raft.RandomSource;
 /// @param background runs slow tasks one after the other, outside the loop: reading and writing
 ///                   whole tables
 /// @param urgent     the same for the tasks that writes wait for
+/// @param scripts    the same for slow read-only scripts, with the [stack][NodeLimits#PROGRAM_STACK_BYTES]
+///                   that they need
 /// @param wallMillis the wall clock in milliseconds since 1970
 /// @param ids        creates IDs for joining nodes: unique, and sortable by time
 public record Platform(Loop loop, Executor disk, Executor background, Executor urgent,
+        Executor scripts,
         RandomSource random,
         LongSupplier wallMillis, Supplier<NodeId> ids) {
     /// Creates a platform with one executor for all slow tasks.
     public Platform(Loop loop, Executor disk, Executor background, RandomSource random,
             LongSupplier wallMillis, Supplier<NodeId> ids) {
-        this(loop, disk, background, background, random, wallMillis, ids);
+        this(loop, disk, background, background, background, random, wallMillis, ids);
     }
 
     public Platform withLoop(Loop other) {
-        return new Platform(other, disk, background, urgent, random, wallMillis, ids);
+        return new Platform(other, disk, background, urgent, scripts, random, wallMillis, ids);
     }
 
     /// Returns a random start for a series of request IDs, so that a late reply to a request from

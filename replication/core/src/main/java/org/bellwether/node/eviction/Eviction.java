@@ -1,17 +1,13 @@
 package org.bellwether.node.eviction;
 
+import java.util.function.Consumer;
+import org.bellwether.machine.QuotaSizes;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.List;
-import java.util.function.Predicate;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Settings;
 import org.bellwether.machine.FinishedEntry;
 import org.bellwether.machine.Layers;
-import org.bellwether.machine.rows.Location;
-import org.bellwether.machine.views.StoredKey;
 import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
@@ -20,7 +16,6 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.scans.FlushedKeys;
 import org.bellwether.node.scans.RowCensus;
 import org.bellwether.raft.Raft;
-import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the stored bytes within the setting `maxmemory` (ADR 23). The leader makes room at each
@@ -29,10 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// *Dead rows*, those of deleted, flushed and expired keys, go first. Only when none is left is a key
 /// evicted or a write refused, so these decisions depend on live data alone.
 public final class Eviction {
-    /// Ticks keep this fraction of the limit free.
-    private static final int FREE_SHARE = 100;
-    /// The search for keys begins this fraction below the limit, and writes wait this far above it.
-    private static final int MARGIN_SHARE = 8;
     /// Entries that make room and are not applied yet.
     private static final int UNAPPLIED_MAX = 8;
     /// If nothing was freed for this long, growing writes are refused, so that the others go on.
@@ -44,6 +35,7 @@ public final class Eviction {
     private final FlushedKeys flushedKeys;
     private final UseTracker uses;
     private final VictimSearch.Parts searchParts;
+    private final QuotaEviction quotas;
     private final long stalledTicksMax;
     private EvictionRule rule = EvictionRule.of(Settings.DEFAULT);
     private @Nullable VictimSearch search;
@@ -63,33 +55,6 @@ public final class Eviction {
         NO_GROWTH
     }
 
-    /// The end of the leader's log.
-    public interface LogEnd {
-        /// Whether the layers are complete, and an entry can follow.
-        boolean isOpen();
-
-        Layers layers();
-
-        long index();
-
-        /// Returns a test for the keys from which workers take jobs; null while a new leader loads
-        /// them.
-        @Nullable
-        Predicate<Location> knownQueues();
-
-        /// Returns the time for the next entry.
-        Stamp stamp();
-
-        /// Returns the size of all rows but uploads, given that of the tables.
-        long rowBytes(long appliedBytes);
-
-        /// See [org.bellwether.machine.OpenEntry#removeDue].
-        void remove(Stamp stamp, List<Bytes> rowKeys);
-
-        /// See [org.bellwether.machine.OpenEntry#evict].
-        void evict(Deque<StoredKey> chosen, long bytes);
-    }
-
     public Eviction(LocalState state, NodeSettings settings, NodeContext context, RowCensus census,
             FlushedKeys flushedKeys, BackgroundThread background, Loop loop) {
         this.state = state;
@@ -98,6 +63,7 @@ public final class Eviction {
         this.flushedKeys = flushedKeys;
         this.uses = new UseTracker(state, context);
         this.searchParts = new VictimSearch.Parts(uses, background, loop, context::scheduleTurn);
+        this.quotas = new QuotaEviction(searchParts);
         this.stalledTicksMax = settings.cluster().ticks(STALL_MAX);
         state.machine().onReplay(entry -> {
             var raft = context.raft();
@@ -109,6 +75,15 @@ public final class Eviction {
         return uses;
     }
 
+    public QuotaEviction quotas() {
+        return quotas;
+    }
+
+    /// Returns the sizes in the tables, and begins their count if need be.
+    public QuotaSizes quotaSizes() {
+        return census.quotaSizes();
+    }
+
     /// Called on every node.
     public void onTick(Raft raft) {
         if (!context.tablesAreTrusted() || state.machine().isBelowFloor()) return;
@@ -118,36 +93,40 @@ public final class Eviction {
             // A replica counts too, so that it knows the size when it leads.
             if (rule.bytesMax() > 0) census.totals();
         }
-        if (search != null) search.closeOldView();
-        uses.onTick(raft, rule.needsUses());
+        census.quotaSizes();
+        forEachSearch(VictimSearch::closeOldView);
+        uses.onTick(raft, rule.needsUses() || quotas.needsUses());
     }
 
     private void follow(Settings settings) {
         if (settings.equals(rule.settings())) return;
         var before = rule;
         rule = EvictionRule.of(settings);
+        quotas.follow(rule);
         if (!rule.choosesLike(before)) endSearch();
         if (rule.bytesMax() != before.bytesMax() || rule.evicts() != before.evicts())
             baselineBytes = Long.MAX_VALUE;
     }
 
-    /// Appends up to two entries that make room.
+    /// Appends entries that make room: up to two, and one for each quota.
     ///
     /// @param log must be open
     public Admission makeRoom(LogEnd log, boolean isTick) {
         follow(log.layers().catalog().settings());
+        quotas.makeRoom(log, log.layers().catalog().quotas(), isTick);
+        if (!log.isOpen()) return Admission.NONE_YET;
         long limit = rule.bytesMax();
         if (limit == 0 || census.totals() == null
                 || rule.evicts() && rule.settings().isImporting()) {
-            reset();
+            forgetMaxmemory();
             return Admission.ALL;
         }
         long bytes = storedBytes(log);
-        if (rule.evicts() && bytes > limit - limit / MARGIN_SHARE) {
-            if (search == null) search = newSearch(log);
+        if (rule.evicts() && bytes > rule.searchBytes()) {
+            if (search == null) search = VictimSearch.begin(rule, log, searchParts);
             if (search != null) search.proceed();
         }
-        long target = rule.evicts() ? limit - limit / FREE_SHARE : limit;
+        long target = rule.targetBytes();
         boolean isExhausted = false;
         if (state.storage().appliedIndex() >= lastEntryIndex) unappliedEntries = 0;
         if (bytes > (isTick ? target : limit) && unappliedEntries < UNAPPLIED_MAX) {
@@ -163,18 +142,10 @@ public final class Eviction {
         return isExhausted && bytes > limit ? Admission.NO_GROWTH : admission(bytes, isTick);
     }
 
-    /// Returns null while a queue could be taken for a part of the cache.
-    private @Nullable VictimSearch newSearch(LogEnd log) {
-        Predicate<Location> isQueue = rule.queues().protectsKnownQueues()
-                ? log.knownQueues()
-                : _ -> false;
-        return isQueue == null ? null : new VictimSearch(rule, isQueue, log.layers(), searchParts);
-    }
-
     private Admission admission(long bytes, boolean isTick) {
         long limit = rule.bytesMax();
         baselineBytes = Math.min(baselineBytes, Math.max(bytes, limit));
-        boolean fits = bytes - baselineBytes <= limit / MARGIN_SHARE;
+        boolean fits = bytes - baselineBytes <= limit / EvictionRule.MARGIN_SHARE;
         stalledTicks = fits || unappliedEntries > 0 ? 0 : stalledTicks + (isTick ? 1 : 0);
         if (fits) return Admission.ALL;
         return stalledTicks < stalledTicksMax ? Admission.NONE_YET : Admission.NO_GROWTH;
@@ -225,8 +196,16 @@ public final class Eviction {
     /// @param layer null if the entry has none
     public void appended(@Nullable FinishedEntry layer) {
         if (layer != null) uses.appended(layer);
-        if (layer != null && layer.rows().deletesAll()) endSearch();
-        if (search != null) search.appended(layer);
+        if (layer != null && layer.rows().deletesAll()) {
+            endSearch();
+            quotas.endSearches();
+        }
+        forEachSearch(each -> each.appended(layer));
+    }
+
+    private void forEachSearch(Consumer<VictimSearch> action) {
+        if (search != null) action.accept(search);
+        quotas.forEachSearch(action);
     }
 
     private void endSearch() {
@@ -236,6 +215,11 @@ public final class Eviction {
 
     /// Forgets all that depends on the leader's layers.
     public void reset() {
+        quotas.endSearches();
+        forgetMaxmemory();
+    }
+
+    private void forgetMaxmemory() {
         endSearch();
         baselineBytes = Long.MAX_VALUE;
         lastEntryIndex = 0;

@@ -1,13 +1,12 @@
 package org.bellwether.node.eviction;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
+import org.bellwether.node.scans.EvictableKeys;
+import org.bellwether.store.ImportedRange;
+import org.bellwether.store.Quota;
 import java.util.Locale;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Versioned;
@@ -20,9 +19,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param bytesMax  0 for no limit
 /// @param order     null if no key is evicted
-/// @param prefixes  of the keys that may be evicted; none starts with another
 record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boolean needsExpiry,
-        List<Location> prefixes, RedeliveryScope queues) {
+        EvictableKeys keys, RedeliveryScope queues, @Nullable ImportedRange imported) {
+    /// Ticks keep this fraction of the limit free.
+    private static final int FREE_SHARE = 100;
+    /// The search for keys begins this fraction below the limit, and writes wait this far above it.
+    static final int MARGIN_SHARE = 8;
+
     /// Which keys go first.
     enum Order {
         /// Those that were not used for the longest time.
@@ -42,25 +45,28 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
         var order = Stream.of(Order.values()).filter(each -> policy.endsWith("-" + each))
                 .findFirst().orElse(null);
         return new EvictionRule(settings, settings.number(Setting.MAXMEMORY), order,
-                policy.startsWith("VOLATILE-"), prefixesIn(settings), RedeliveryScope.of(settings));
+                policy.startsWith("VOLATILE-"), EvictableKeys.of(settings),
+                RedeliveryScope.of(settings), ImportedRange.in(settings));
     }
 
-    private static List<Location> prefixesIn(Settings settings) {
-        var databases = settings.list(Setting.MAXMEMORY_DATABASES);
-        var prefixes = new ArrayList<Bytes>();
-        for (var prefix : settings.list(Setting.MAXMEMORY_PREFIXES).stream().map(Bytes::utf8)
-                .sorted().toList())
-            if (prefixes.isEmpty() || !prefix.startsWith(prefixes.getLast())) prefixes.add(prefix);
-        if (prefixes.isEmpty()) prefixes.add(Bytes.EMPTY);
-        return IntStream.range(0, Limits.DATABASES)
-                .filter(each -> databases.isEmpty() || databases.contains(Integer.toString(each)))
-                .boxed()
-                .flatMap(each -> prefixes.stream().map(prefix -> new Location(each, prefix)))
-                .toList();
+    /// Returns the rule for the keys of a quota.
+    EvictionRule within(Quota quota) {
+        return new EvictionRule(settings, quota.bytesMax(), order, needsExpiry,
+                keys.within(quota.keys()), queues, imported);
     }
 
     boolean evicts() {
-        return bytesMax > 0 && order != null;
+        return bytesMax > 0 && !keys.prefixes().isEmpty();
+    }
+
+    /// Returns the size above which the search for keys begins.
+    long searchBytes() {
+        return bytesMax - bytesMax / MARGIN_SHARE;
+    }
+
+    /// Returns the size down to which keys are evicted.
+    long targetBytes() {
+        return evicts() ? bytesMax - bytesMax / FREE_SHARE : bytesMax;
     }
 
     int samples() {
@@ -70,8 +76,8 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
     /// Whether both evict the same keys in the same order.
     boolean choosesLike(EvictionRule other) {
         return order == other.order && needsExpiry == other.needsExpiry
-                && samples() == other.samples() && prefixes.equals(other.prefixes)
-                && queues.equals(other.queues);
+                && samples() == other.samples() && keys.equals(other.keys)
+                && queues.equals(other.queues) && Objects.equals(imported, other.imported);
     }
 
     /// Whether the order depends on reads.
@@ -84,13 +90,10 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
     /// @param isQueue tells the keys from which workers are known to take jobs
     boolean allows(StoredKey key, Predicate<Location> isQueue) {
         if (holdsJobs(key, isQueue)) return false;
+        if (imported != null && imported.reserves(key.size().database(), key.size().key()))
+            return false;
         if (key.isLeased() || needsExpiry && key.deadline() == Versioned.NEVER) return false;
-        for (var prefix : prefixes) {
-            if (prefix.database() == key.size().database()
-                    && key.size().key().startsWith(prefix.key()))
-                return true;
-        }
-        return false;
+        return keys.contains(key.size().database(), key.size().key());
     }
 
     private boolean holdsJobs(StoredKey key, Predicate<Location> isQueue) {

@@ -68,13 +68,22 @@ final class VictimSearch {
     /// @param rank when it was found
     private record Candidate(StoredKey key, long rank) {}
 
-    VictimSearch(EvictionRule rule, Predicate<Location> isQueue, Layers layers, Parts parts) {
+    private VictimSearch(EvictionRule rule, Predicate<Location> isQueue, Layers layers,
+            Parts parts) {
         this.rule = rule;
         this.isQueue = isQueue;
         this.layers = layers;
         this.parts = parts;
         this.catalog = layers.catalog();
         this.resumeNanos = parts.loop.nanoTime();
+    }
+
+    /// Returns null while a queue could be taken for a part of the cache.
+    static @Nullable VictimSearch begin(EvictionRule rule, LogEnd log, Parts parts) {
+        Predicate<Location> isQueue = rule.queues().protectsKnownQueues()
+                ? log.knownQueues()
+                : _ -> false;
+        return isQueue == null ? null : new VictimSearch(rule, isQueue, log.layers(), parts);
     }
 
     /// Whether it is certain that no key may be evicted.
@@ -179,9 +188,15 @@ final class VictimSearch {
         var changes = layer.rows().changes();
         if (changes.size() > SAMPLED_ROWS_MAX) keys.markGap();
         for (var change : changes.subList(0, Math.min(changes.size(), SAMPLED_ROWS_MAX))) {
-            if (keys.covers(change.key()))
+            if (keys.covers(change.key()) && isOfRule(change.key()))
                 keys.set(change.key(), allowed(StoredKey.ofRow(catalog, layers, change.key())));
         }
+    }
+
+    private boolean isOfRule(Bytes rowKey) {
+        int database = catalog.databaseOf(rowKey);
+        return database != Catalog.NO_DATABASE
+                && rule.keys().contains(database, catalog.keyOf(rowKey));
     }
 
     // The walk.
@@ -194,7 +209,7 @@ final class VictimSearch {
         if (pass == null) {
             if (!candidates.isEmpty() || sample != null && sample.hasAll()) return;
             shuffles++;
-            pass = new Pass(new KeyWalk(rule.prefixes()), new KeySample());
+            pass = new Pass(new KeyWalk(rule.keys().prefixes()), new KeySample());
         }
         if (view == null) {
             view = new KeyView(layers.prepareView().get(), catalog);

@@ -148,8 +148,8 @@ final class ReadScheduler {
         if (bytes == 0 || !held.await(read, bytes)) readInBackground(plain, read);
     }
 
-    private void readInBackground(Read.Plain plain, PendingRead read) {
-        background.readLong.accept(plain, read);
+    private void readInBackground(Read request, PendingRead read) {
+        background.readLong.accept(request, read);
         if (read.onViewTaken != null) held.awaitView(read);
     }
 
@@ -316,6 +316,8 @@ final class ReadScheduler {
         if (usedBytes >= NodeLimits.TURN_READ_BYTES / 2) scheduleTurn();
         if (hasFoundExpiredKey(read.attempts++))
             held.delay(read, ExpiryWait.RETRY);
+        else if (run.isStopped())
+            readInBackground(read.read, read);
         else
             read.answer(run.outcome());
     }

@@ -1,5 +1,6 @@
 package org.bellwether.node.scans;
 
+import org.bellwether.store.KeyStatistics.QuotaUse;
 import org.bellwether.node.background.TableReader;
 import org.bellwether.api.Outcome;
 import java.time.Duration;
@@ -64,6 +65,19 @@ public final class NodeStatistics implements KeyStatistics, TableReader {
                 .mapToObj(machine::keysIn).toList(),
                 IntStream.range(0, Limits.DATABASES)
                         .mapToObj(database -> totals.expiring(catalog.space(database))).toList());
+    }
+
+    @Override
+    public List<QuotaUse> quotas() {
+        var catalog = machine.catalog();
+        if (!isReady() || catalog.quotas().isEmpty()) return List.of();
+        var sizes = census.quotaSizes();
+        var evictable = EvictableKeys.of(catalog.settings());
+        return catalog.quotas().all().stream()
+                .map(quota -> new QuotaUse(quota, Math.max(0, sizes.of(quota.keys(), catalog)),
+                        sizes.isCounted(quota.keys()),
+                        evictable.covers(quota.keys())))
+                .toList();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.bellwether.node.scans;
 
+import java.time.Duration;
+import org.bellwether.store.Draft;
 import org.bellwether.store.NodeLimits;
 import org.bellwether.node.background.TableReader;
 import java.util.ArrayDeque;
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Answers reads that take too long for the event loop, such as `HGETALL` of a million fields. Each runs in the background, on
 /// a view of the moment at which it was due, so it is as atomic and as fresh as any other read.
+///
+/// Read-only scripts have an instance and a thread of their own, because one can run for seconds.
 public final class SlowReads implements TableReader {
     private static final int VIEWS_MAX = 64;
 
@@ -44,6 +48,7 @@ public final class SlowReads implements TableReader {
     private final Loop loop;
     private final long stepsMax;
     private final int replyBytesMax;
+    private final Duration scriptTime;
 
     /// The reads that are not started yet, and the view of the running one.
     private final Deque<SharedView> views = new ArrayDeque<>();
@@ -52,6 +57,8 @@ public final class SlowReads implements TableReader {
     private int waiting;
     /// One read runs at a time, so that only one reply is in the making.
     private @Nullable Waiting running;
+    /// Null unless that is a script.
+    private @Nullable ScriptWatch script;
 
     /// A read holds its reservation until [#end] answers it, or [#start] finds it answered.
     private record Waiting(Read read, PendingRead caller, Reservation memory) {}
@@ -60,7 +67,8 @@ public final class SlowReads implements TableReader {
     private record SharedView(View view, Deque<Waiting> reads) {}
 
     public SlowReads(LocalState state, BackgroundThread background, NodeContext context,
-            Loop loop) {
+            Loop loop, Duration scriptTime) {
+        this.scriptTime = scriptTime;
         var budget = context.memory().budget();
         this.loop = loop;
         this.context = context;
@@ -139,18 +147,41 @@ public final class SlowReads implements TableReader {
             return;
         }
         running = next;
-        var read = machine.prepareRead(view, next.read, stepsMax, replyBytesMax,
-                TurnBudget.unlimited().withMemory(next.memory::tryResize));
-        background.read(next.caller, () -> withinMemory(read),
-                outcome -> end(next,
-                        outcome.isPresent() ? outcome.get() : next.memory.retryOrReject("read", 0)),
+        var read = prepare(next, view);
+        background.read(next.caller, () -> withinBudget(read),
+                outcome -> end(next, outcome.isPresent() ? outcome.get() : afterBudget(next)),
                 why -> end(next, new Outcome.Overloaded(Busy.NOT_READY, why)));
     }
 
-    private static Optional<Outcome> withinMemory(Supplier<Outcome> read) {
+    private Supplier<Outcome> prepare(Waiting next, View view) {
+        if (!(next.read instanceof Read.Program(var code))) {
+            return machine.prepareRead(view, next.read, stepsMax, replyBytesMax,
+                    TurnBudget.unlimited().withMemory(next.memory::tryResize));
+        }
+        script = new ScriptWatch(loop, scriptTime);
+        var run = machine.prepareScript(view, code,
+                Math.max(replyBytesMax, context.writeLimits().batchBytesMax()),
+                TurnBudget.until(script::isOver).withMemory(next.memory::tryResize), script);
+        var runner = context.scriptRunner();
+        return () -> run.apply(runner);
+    }
+
+    /// Returns null if a read that has lacked memory must run again.
+    private @Nullable Outcome afterBudget(Waiting ended) {
+        if (script == null) return ended.memory.retryOrReject("read", 0);
+        return script.end() != null ? script.end() : ended.memory.retryOrReject("script", 0);
+    }
+
+    /// Stops the running script, and returns false if there is none.
+    public boolean stopScript() {
+        if (script != null) script.stop(Draft.KILLED);
+        return script != null;
+    }
+
+    private static Optional<Outcome> withinBudget(Supplier<Outcome> read) {
         try {
             return Optional.of(read.get());
-        } catch (TurnOverException lacksMemory) {
+        } catch (TurnOverException usedUp) {
             return Optional.empty();
         }
     }
@@ -158,6 +189,7 @@ public final class SlowReads implements TableReader {
     /// @param outcome null if the read must run again
     private void end(Waiting ended, @Nullable Outcome outcome) {
         running = null;
+        script = null;
         if (outcome == null) {
             views.getFirst().reads.addFirst(ended);
             waiting++;
@@ -169,7 +201,11 @@ public final class SlowReads implements TableReader {
     }
 
     public void onHeartbeat(TimeoutCheck now) {
-        PendingCall.expire(callers(), now, TIMEOUT);
+        for (var caller : callers())
+            if (caller.isCancelled(false)) caller.answer(TIMEOUT);
+        if (script != null && running != null && running.caller.isAnswered()) script.stop(TIMEOUT);
+        // The running script comes first, and has a time limit of its own.
+        PendingCall.expire(callers().stream().skip(script == null ? 0 : 1).toList(), now, TIMEOUT);
     }
 
     private List<PendingRead> callers() {
@@ -180,6 +216,7 @@ public final class SlowReads implements TableReader {
 
     @Override
     public void close(Outcome outcome) {
+        if (script != null) script.stop(outcome);
         var callers = callers();
         views.forEach(each -> each.view.close());
         views.clear();

@@ -77,6 +77,7 @@ public final class StateMaintenance {
     private final TableComparisons comparisons;
     private final KeyScans scans;
     private final SlowReads slowReads;
+    private final SlowReads slowScripts;
     private final RangeScans rangeScans;
     private final Listings listings;
     private final FlushedKeys flushedKeys;
@@ -118,7 +119,10 @@ public final class StateMaintenance {
                 settings.maintenance(), settings.cluster());
         this.backups = new Backups(background, context);
         this.comparisons = new TableComparisons(storage, this::keyView, loop, background);
-        this.slowReads = new SlowReads(state, background, context, loop);
+        var scriptTime = settings.maintenance().scriptTime();
+        this.slowReads = new SlowReads(state, background, context, loop, scriptTime);
+        this.slowScripts = new SlowReads(state,
+                new BackgroundThread(platform.scripts(), loop, context), context, loop, scriptTime);
         this.scans = new KeyScans(this::keyView, context::notReady, background, loop);
         this.listings = new Listings(this::keyView, state.storage()::isCongested, background, loop);
         this.rangeScans = new RangeScans(state, background, context, new RangeIndexer(
@@ -148,6 +152,7 @@ public final class StateMaintenance {
                         background, flusher, checkpointer, fetch, repair, integrity, divergence,
                         this::tablesDropped));
         this.readers = List.of(source, fetch, flusher, backups, comparisons, scans, slowReads,
+                slowScripts,
                 rangeScans,
                 statistics, scrubTarget, divergence, room, TableReader.releasing(listings::close),
                 TableReader.releasing(census::close), TableReader.releasing(eviction::reset),
@@ -326,17 +331,23 @@ public final class StateMaintenance {
         if (read instanceof RangeRead)
             rangeScans.add(caller);
         else
-            slowReads.add(read, caller);
+            (read instanceof Read.Program ? slowScripts : slowReads).add(read, caller);
+    }
+
+    /// See [SlowReads#stopScript].
+    public boolean stopScript() {
+        return slowScripts.stopScript();
     }
 
     /// Returns the number of scans and long reads that wait for the background thread.
     public int waitingReads() {
-        return scans.size() + rangeScans.size() + slowReads.size();
+        return scans.size() + rangeScans.size() + slowReads.size() + slowScripts.size();
     }
 
     /// Starts a slow read that has waited for memory.
     public void resumeSlowReads() {
         slowReads.startNext();
+        slowScripts.startNext();
     }
 
     /// Reads a page of keys.
@@ -362,6 +373,7 @@ public final class StateMaintenance {
         scans.onHeartbeat(now);
         flushedKeys.onHeartbeat(raft, nowNanos);
         slowReads.onHeartbeat(now);
+        slowScripts.onHeartbeat(now);
         rangeScans.onHeartbeat(now);
         source.expire(nowNanos);
         fetch.expire(nowNanos);

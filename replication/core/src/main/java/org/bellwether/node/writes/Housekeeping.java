@@ -1,5 +1,7 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.node.eviction.LogEnd;
+import org.bellwether.store.KeySelection;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Makes the entries that an executing leader needs for itself: markers, removals of expired keys,
 /// evictions, and notes about job queues. It lives for one term.
-final class Housekeeping implements Eviction.LogEnd {
+final class Housekeeping implements LogEnd {
     private final WriteParts parts;
     private final WriteExecutor executor;
     private final Raft raft;
@@ -65,6 +67,7 @@ final class Housekeeping implements Eviction.LogEnd {
 
     void onTick() {
         if (holdsWritesBack) parts.context().scheduleTurn();
+        space.quotas.onTick();
         makeRoom(true);
         appendQueueNotes();
     }
@@ -171,6 +174,11 @@ final class Housekeeping implements Eviction.LogEnd {
     @Override
     public long rowBytes(long appliedBytes) {
         return log.rowBytes(appliedBytes);
+    }
+
+    @Override
+    public long sizeOf(KeySelection keys) {
+        return log.sizeOf(keys, layers().catalog());
     }
 
     @Override

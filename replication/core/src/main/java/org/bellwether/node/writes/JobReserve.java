@@ -1,5 +1,10 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.store.KeySelection;
+import org.bellwether.store.Quota;
+import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import org.bellwether.jobs.JobPayloads;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -10,7 +15,7 @@ import org.bellwether.machine.redelivery.WorkerSigns;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.request.RequestDescription;
 
-/// Lets workers drain a cluster that refuses other growth, without costing them a job (ADR 32). It
+/// Lets workers drain a cluster or a quota that refuses other growth, without costing them a job (ADR 32). It
 /// lives for one term.
 ///
 /// Many libraries take a job, and drop it if the write that secures it fails. Three steps keep that
@@ -27,35 +32,33 @@ import org.bellwether.request.RequestDescription;
 /// an ID that this leader does not know, the reserve is *in doubt*: it counts as spent, and each
 /// refused push counts as a worker's.
 final class JobReserve {
-    private static final long SHARE_BYTES_MIN = 8 << 20;
-    private static final int SHARES_IN_MAXMEMORY = 16;
     /// The share is also spent if the log, or tables in memory, have less room.
     private static final long AMPLE_BYTES = 2 << 20;
     /// Workers leave this much of the log to deletes.
     private static final long DELETES_BYTES = 512 << 10;
     /// As long as redelivery waits for a scheduler.
     private static final long DOUBT_NANOS = Duration.ofSeconds(3).toNanos();
-    /// The returned job might be refused again at once.
-    private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
     private static final int IDS_MAX = 2 * WorkerSigns.JOBS_MAX;
 
     private final WriteParts parts;
     /// The jobs that workers have taken most recently, the oldest first.
     private final SequencedSet<Long> takenIds = new LinkedHashSet<>();
+    private final Shortage ofCluster;
     private boolean isShort;
-    private long smallestBytes = Long.MAX_VALUE;
-    /// Since the data had its smallest size; negative while the size is unknown.
-    private long grownBytes = -1;
-    private long shareBytes = SHARE_BYTES_MIN;
     private long doubtEndNanos;
-    private long pauseEndNanos;
+    /// The same for the jobs in the keys of each quota, so that one application cannot keep the
+    /// queues of another in doubt.
+    private final Map<KeySelection, Long> doubtEndsOfQuotas = new HashMap<>();
+    /// The same for jobs from keys without a quota, which may be pushed under any prefix.
+    private long unlimitedDoubtEndNanos;
 
     JobReserve(WriteParts parts) {
         this.parts = parts;
-        this.pauseEndNanos = parts.loop().nanoTime();
+        this.ofCluster = new Shortage(parts.loop(), null);
         // An earlier leader has handed out the jobs that are kept.
-        this.doubtEndNanos = pauseEndNanos
+        this.doubtEndNanos = parts.loop().nanoTime()
                 + (parts.machine().catalog().kept().pops() > 0 ? DOUBT_NANOS : 0);
+        this.unlimitedDoubtEndNanos = doubtEndNanos;
     }
 
     /// Called before each batch of writes, and at each tick.
@@ -63,12 +66,12 @@ final class JobReserve {
     /// @param storedBytes the size of the data, or a negative number while that is unknown
     void update(boolean refusesGrowth, LongSupplier storedBytes) {
         isShort = refusesGrowth;
-        long bytes = isShort ? storedBytes.getAsLong() : -1;
-        smallestBytes = bytes < 0 ? Long.MAX_VALUE : Math.min(smallestBytes, bytes);
-        grownBytes = bytes < 0 ? -1 : bytes - smallestBytes;
-        if (!isShort) return;
-        long maxmemory = parts.machine().catalog().settings().number(Setting.MAXMEMORY);
-        shareBytes = Math.max(SHARE_BYTES_MIN, maxmemory / SHARES_IN_MAXMEMORY);
+        if (isShort) {
+            ofCluster.update(storedBytes.getAsLong(),
+                    parts.machine().catalog().settings().number(Setting.MAXMEMORY));
+        } else {
+            ofCluster.update(-1, 0);
+        }
     }
 
     /// Whether the leader refuses growth, so that it must tell workers from producers.
@@ -77,10 +80,13 @@ final class JobReserve {
     }
 
     /// Called for each write that is accepted.
-    void onAccepted(WorkerSigns write) {
+    void onAccepted(WorkerSigns write, Set<Quota> quotas) {
         if (write.jobs() == WorkerSigns.Jobs.NONE && write.takenIds().isEmpty()) return;
-        if (write.jobs() == WorkerSigns.Jobs.UNKNOWN)
+        if (write.jobs() == WorkerSigns.Jobs.UNKNOWN) {
             doubtEndNanos = parts.loop().nanoTime() + DOUBT_NANOS;
+            quotas.forEach(quota -> doubtEndsOfQuotas.put(quota.keys(), doubtEndNanos));
+            if (quotas.isEmpty()) unlimitedDoubtEndNanos = doubtEndNanos;
+        }
         write.takenIds().forEach(takenIds::addLast);
         while (takenIds.size() > IDS_MAX)
             takenIds.removeFirst();
@@ -88,33 +94,51 @@ final class JobReserve {
 
     /// Whether the jobs of a write must stay in their queue, because their client might drop them.
     boolean withholds(WorkerSigns write) {
-        return isShort && switch (write.jobs()) {
+        return isShort && withholds(write, ofCluster);
+    }
+
+    /// Like [#withholds(WorkerSigns)], for a limit that is reached.
+    boolean withholds(WorkerSigns write, Shortage shortage) {
+        return switch (write.jobs()) {
             case NONE -> false;
-            case KEPT_UNLESS_FAILING -> 2 * grownBytes >= 3 * shareBytes
+            case KEPT_UNLESS_FAILING -> shortage.hasUsed(1.5)
                     || parts.storage().roomBytes() < 2 * DELETES_BYTES
                     || !parts.context().logHasRoomFor(2 * DELETES_BYTES);
-            case KNOWN -> isSpent();
+            case KNOWN -> isSpent(shortage);
             case UNKNOWN -> true;
         };
     }
 
-    private boolean isSpent() {
-        return grownBytes < 0 || grownBytes >= shareBytes || isInDoubt()
-                || parts.loop().nanoTime() - pauseEndNanos < 0 || parts.storage().isFull()
+    private boolean isSpent(Shortage shortage) {
+        return shortage.isUnsafe() || shortage.hasUsed(1) || isInDoubt(shortage)
+                || parts.storage().isFull()
                 || parts.storage().roomBytes() < AMPLE_BYTES
                 || !parts.context().logHasRoomFor(AMPLE_BYTES);
     }
 
-    private boolean isInDoubt() {
-        return parts.loop().nanoTime() - doubtEndNanos < 0;
+    private boolean isInDoubt(Shortage shortage) {
+        if (shortage.quota == null) return isAhead(doubtEndNanos);
+        var keys = shortage.quota.keys();
+        // A job may have been taken before the quota was set.
+        return isAhead(doubtEndsOfQuotas.computeIfAbsent(keys, _ -> doubtEndNanos))
+                || !keys.prefix().isEmpty() && isAhead(unlimitedDoubtEndNanos);
+    }
+
+    private boolean isAhead(long nanos) {
+        return parts.loop().nanoTime() - nanos < 0;
     }
 
     /// Whether a write may add data during the shortage.
     boolean admits(WorkerSigns write, long entryBytes) {
+        return admits(write, entryBytes, ofCluster);
+    }
+
+    /// Like [#admits(WorkerSigns, long)], for any limit.
+    boolean admits(WorkerSigns write, long entryBytes, Shortage shortage) {
         // A worker's process may also enqueue new jobs, which must not take the second share.
         return write.isOfWorker(
-                id -> takenIds.contains(id) && (grownBytes < shareBytes || id != write.processId()))
-                && grownBytes < 2 * shareBytes
+                id -> takenIds.contains(id) && (!shortage.hasUsed(1) || id != write.processId()))
+                && !shortage.hasUsed(2)
                 && parts.context().logHasRoomFor(entryBytes + DELETES_BYTES);
     }
 
@@ -122,18 +146,27 @@ final class JobReserve {
     ///
     /// @param hasRoom see [SpaceCheck#hasRoom]
     void onRefused(WorkerSigns write, boolean hasRoom) {
+        onRefused(write, hasRoom, ofCluster);
+    }
+
+    /// Like [#onRefused(WorkerSigns, boolean)], for any limit.
+    void onRefused(WorkerSigns write, boolean hasRoom, Shortage shortage) {
         if (write.hasTaken()) return;
         // Dramatiq keeps its jobs until they are done.
         if (write.processId() != JobPayloads.NO_ID) return;
         // The shortage can begin while a slow write runs.
         if (write.inspectsSteps() ? write.isOfWorker(takenIds::contains) : isShort || !hasRoom)
-            onWorkerRefused();
-        else if (isInDoubt() && write.addsElements()) parts.onWorkerRefused().run();
+            onWorkerRefused(shortage);
+        else if (isInDoubt(shortage) && write.addsElements()) parts.onWorkerRefused().run();
     }
 
     /// Called before a write is refused that may be a worker's.
     void onWorkerRefused() {
-        pauseEndNanos = parts.loop().nanoTime() + PAUSE_NANOS;
+        onWorkerRefused(ofCluster);
+    }
+
+    private void onWorkerRefused(Shortage shortage) {
+        shortage.onWorkerRefused();
         parts.onWorkerRefused().run();
     }
 
@@ -143,6 +176,7 @@ final class JobReserve {
         if (command == null) return true;
         var signs = new WorkerSigns(parts.machine().calls());
         RequestDescription.forEachPart(command, signs::onStep);
-        return signs.isOfWorker(takenIds::contains) || (isInDoubt() && signs.addsElements());
+        return signs.isOfWorker(takenIds::contains)
+                || (isInDoubt(ofCluster) && signs.addsElements());
     }
 }

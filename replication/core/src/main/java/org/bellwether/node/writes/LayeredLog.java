@@ -1,5 +1,7 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.store.KeySelection;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -67,6 +69,20 @@ final class LayeredLog {
         long bytes = appliedBytes;
         for (var entry : entries)
             if (entry.index > storage.appliedIndex()) bytes = entry.bytesAfter(bytes);
+        return bytes;
+    }
+
+    /// Returns the size of a quota's keys at the end of the log; too low until they are counted.
+    ///
+    /// @param catalog of the last entry, or of an open one
+    long sizeOf(KeySelection keys, Catalog catalog) {
+        long bytes = eviction.quotaSizes().of(keys, catalog);
+        for (var entry : entries) {
+            if (entry.index <= storage.appliedIndex()) continue;
+            var growth = entry.rows.prefixGrowth();
+            if (entry.rows.deletesAll() || growth.gaps().contains(keys.prefix())) bytes = 0;
+            bytes += growth.of(keys, catalog);
+        }
         return bytes;
     }
 

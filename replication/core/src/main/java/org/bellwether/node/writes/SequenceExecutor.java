@@ -92,7 +92,8 @@ final class SequenceExecutor {
             }
             if (step instanceof Command && outcome instanceof Outcome.Applied)
                 parts.queues().onWrite(entry);
-            if (entry.hasChanged()) space.jobs.onAccepted(entry.workerSigns());
+            if (entry.hasChanged())
+                space.jobs.onAccepted(entry.workerSigns(), entry.quotasOfWrite().keySet());
             long nowNanos = parts.loop().nanoTime();
             write.onExecuted(outcomes.size(), nowNanos - lastNanos);
             lastNanos = nowNanos;

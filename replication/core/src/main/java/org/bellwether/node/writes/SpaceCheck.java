@@ -29,12 +29,14 @@ public final class SpaceCheck {
             "the leader has no space for so large a write; smaller deletes and reads still work"));
 
     final JobReserve jobs;
+    final QuotaCheck quotas;
     private final NodeContext context;
     private final RowStorage storage;
     private boolean refusesGrowth;
 
-    SpaceCheck(WriteParts parts) {
+    SpaceCheck(WriteParts parts, LayeredLog log) {
         this.jobs = new JobReserve(parts);
+        this.quotas = new QuotaCheck(parts, log, jobs);
         this.context = parts.context();
         this.storage = parts.storage();
     }
@@ -47,6 +49,20 @@ public final class SpaceCheck {
         jobs.update(refuses || !hasRoom(), storedBytes);
     }
 
+    /// Whether some growth is refused, so that the next entry must tell workers from producers.
+    boolean isShort() {
+        return jobs.isShort() || quotas.isAnyFull();
+    }
+
+    /// Whether the entry's last write has met a limit, and must run again at the start of an entry.
+    /// The earlier writes may have freed space or raised the limit, and only an entry that was
+    /// [#prepared] for a shortage shows if the write is a worker's.
+    boolean needsOwnEntry(OpenEntry entry, ExecutedWrites earlier) {
+        if (earlier.isEmpty())
+            return !entry.workerSigns().inspectsSteps() && quotas.exceeded(entry) != null;
+        return exceedsMaxmemory(entry) || quotas.exceeded(entry) != null;
+    }
+
     /// Returns a new entry, prepared for these checks.
     static OpenEntry prepared(OpenEntry entry, boolean isShort) {
         if (isShort) entry.workerSigns().inspectSteps();
@@ -54,7 +70,7 @@ public final class SpaceCheck {
     }
 
     /// Whether `maxmemory` forbids the entry's last write.
-    boolean exceedsMaxmemory(OpenEntry entry) {
+    private boolean exceedsMaxmemory(OpenEntry entry) {
         return refusesGrowth && entry.hasGrown() && !isAdmittedWorker(entry);
     }
 
@@ -64,7 +80,8 @@ public final class SpaceCheck {
 
     /// Whether the entry's last write has taken jobs that must stay in their queue.
     boolean withholds(OpenEntry entry) {
-        return entry.hasChanged() && jobs.withholds(entry.workerSigns());
+        return entry.hasChanged()
+                && (jobs.withholds(entry.workerSigns()) || quotas.withholds(entry));
     }
 
     /// Whether any write is accepted. Otherwise the rest of the space is reserved for deletes.
@@ -107,10 +124,22 @@ public final class SpaceCheck {
         }
         if (!entry.hasChanged()) return null;
         if (exceedsMaxmemory(entry)) return OVER_MAXMEMORY;
+        var quota = quotas.exceeded(entry);
+        if (quota != null) return QuotaCheck.refusalBy(quota);
         // Its outcome is a new row, which must not take the last memory from plain deletes.
         if (write.command.ifSmall() instanceof Once && storage.roomBytes() <= 0) return NO_OUTCOME;
         long bytes = (entry.hasOnlyRemoved() ? 0 : entry.rowBytes())
                 + (entry.needsPieces() ? entry.bytes() : 0);
         return bytes > 0 && bytes > storage.roomBytes() ? NO_MEMORY : null;
+    }
+
+    /// Called before the entry's last write gets its [#refusal].
+    void onRefused(OpenEntry entry, boolean hasRoom) {
+        var quota = hasRoom && !exceedsMaxmemory(entry) ? quotas.exceeded(entry) : null;
+        if (quota == null) {
+            jobs.onRefused(entry.workerSigns(), hasRoom);
+        } else {
+            quotas.onRefused(entry, quota);
+        }
     }
 }

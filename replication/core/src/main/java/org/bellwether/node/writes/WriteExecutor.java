@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.store.Draft;
 import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -55,8 +56,6 @@ final class WriteExecutor implements Execution {
     static final int LOOP_COMMAND_BYTES_MAX = 2 * 1024 * 1024;
     private static final int TURN_PIECES_MAX = 4;
     private static final long LATE_COMMIT_NANOS = Duration.ofMillis(100).toNanos();
-    private static final Outcome KILLED = new Outcome.Refused(
-            new Refusal.Rejected("ERR Script killed by user with SCRIPT KILL..."));
     private static final Outcome LATE = new Outcome.Overloaded(Busy.FULL,
             "the leader did not finish the write in time");
 
@@ -99,7 +98,7 @@ final class WriteExecutor implements Execution {
         this.checks = parts.checks();
         this.thisLeader = Addressee.leaderOf(raft.term());
         this.log = new LayeredLog(parts, raft);
-        this.space = new SpaceCheck(parts);
+        this.space = new SpaceCheck(parts, log);
         this.receipts = new ReceiptWriter(parts.limits());
         this.sequences = new SequenceExecutor(parts, stages.appended, space,
                 receipts.outcomeBytesMax());
@@ -171,12 +170,14 @@ final class WriteExecutor implements Execution {
         return executeOnLoop(taken, onlyForwarded, began);
     }
 
-    /// Fills one entry with these writes and further ones, and returns whether any has joined it.
+    /// Fills one entry with these writes and further ones, and returns whether that is a batch.
     private boolean executeOnLoop(Deque<PendingWrite> taken, boolean onlyForwarded, long began) {
         var executed = new ExecutedWrites();
         boolean hasRoom = space.hasRoom();
+        boolean wasShort = space.isShort();
         var entry = SpaceCheck.prepared(openOnLoop(term.stamp(), parts.slicing().budget(loop)),
-                space.jobs.isShort() || !hasRoom);
+                wasShort || !hasRoom);
+        var first = taken.peekFirst();
         entry.noteKeysIn(machine.usedKeys());
         boolean isOver = false;
         long lastNanos = loop.nanoTime();
@@ -196,13 +197,14 @@ final class WriteExecutor implements Execution {
         }
         stages.inbox.putFirst(taken);
         // A write that waits for memory gets its next turn when an entry is applied.
-        boolean waitsForMemory = executed.isEmpty() && !taken.isEmpty()
-                && !isSlow(taken.getFirst()) && stages.executedBytes() > 0;
+        boolean waitsForMemory = first != null && first.equals(taken.peekFirst()) && !isSlow(first)
+                && stages.executedBytes() > 0 && wasShort == space.isShort();
         if (!waitsForMemory && (isOver || !taken.isEmpty() || !stages.inbox.isEmpty())) yieldLoop();
         // A new queue is stored with its first pop, so that no failover comes between the two.
         if (hasRoom && entry.isNeeded()) parts.queues().saveIn(entry);
         append(entry, executed);
-        return !executed.isEmpty();
+        // Otherwise the refused writes of one application would set the pace for all.
+        return !executed.isEmpty() && !entry.isSpoiled();
     }
 
     /// A pop follows its push in the log, so it cannot commit without it.
@@ -295,9 +297,7 @@ final class WriteExecutor implements Execution {
             entry.takeBack();
             outcome = new Outcome.Applied(nothing, entry.revision());
         }
-        // The earlier writes of the entry may have freed space, or raised the limit.
-        if (mustWaitForMemory(entry, executed)
-                || !executed.isEmpty() && space.exceedsMaxmemory(entry)) {
+        if (mustWaitForMemory(entry, executed) || space.needsOwnEntry(entry, executed)) {
             entry.takeBack();
             return false;
         }
@@ -322,7 +322,7 @@ final class WriteExecutor implements Execution {
         var noSpace = space.refusal(entry, write, hasRoom,
                 executed.receiptBytes() + receiptBytes);
         if (noSpace != null) {
-            space.jobs.onRefused(entry.workerSigns(), hasRoom);
+            space.onRefused(entry, hasRoom);
             boolean waitsOn = write.id instanceof RequestId.BlockedPop
                     && noSpace.equals(SpaceCheck.WITHHELD);
             if (executed.isEmpty() && !waitsOn) receipts.keepRefusal(write, noSpace);
@@ -330,7 +330,8 @@ final class WriteExecutor implements Execution {
             return false;
         }
         if (outcome instanceof Outcome.Applied) parts.queues().onWrite(entry);
-        if (entry.hasChanged()) space.jobs.onAccepted(entry.workerSigns());
+        if (entry.hasChanged())
+            space.jobs.onAccepted(entry.workerSigns(), entry.quotasOfWrite().keySet());
         if (write.id instanceof RequestId.BlockedPop pop && entry.hasChanged())
             parts.waits().get().onPopped(pop);
         // Such a refusal would count as accepted if it waited for its entry.
@@ -409,8 +410,9 @@ final class WriteExecutor implements Execution {
         if (!slow.memory.mayStart(loop.nanoTime())) return;
         moveTo(new Running(slow));
         var open = machine.open(log.layers(), term.stamp(), limits(), slow);
-        boolean isShort = space.jobs.isShort();
-        slow.start(() -> SpaceCheck.prepared(open.get(), isShort), machine.calls(), context,
+        // So long a write must not run twice because it fills a quota.
+        boolean mayBeShort = space.isShort() || !log.layers().catalog().quotas().isEmpty();
+        slow.start(() -> SpaceCheck.prepared(open.get(), mayBeShort), machine.calls(), context,
                 loop.nanoTime());
         yieldLoop();
     }
@@ -499,7 +501,7 @@ final class WriteExecutor implements Execution {
     /// Stops the script that is under way, and returns false if there is none.
     boolean stopScript() {
         if (!(state instanceof OffLoop it) || !it.slow().write.command.isScript) return false;
-        stop(it.slow(), KILLED);
+        stop(it.slow(), Draft.KILLED);
         return true;
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.machine.keyspace;
 
+import org.bellwether.store.ImportedRange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -56,10 +57,12 @@ public final class Catalog {
     KeptTotals kept = KeptTotals.NONE;
 
     /// @param settings those in effect
-    private record Configuration(Settings stored, Settings settings, RedeliveryScope queues) {
+    private record Configuration(Settings stored, Settings settings, RedeliveryScope queues,
+            Quotas quotas, @Nullable ImportedRange importedRange) {
         static Configuration of(int version, Settings stored) {
             var settings = RulesVersion.settingsIn(version, stored);
-            return new Configuration(stored, settings, RedeliveryScope.of(settings));
+            return new Configuration(stored, settings, RedeliveryScope.of(settings),
+                    new Quotas(settings), ImportedRange.in(settings));
         }
     }
 
@@ -177,6 +180,15 @@ public final class Catalog {
 
     public RedeliveryScope queues() {
         return configuration.queues;
+    }
+
+    public Quotas quotas() {
+        return configuration.quotas;
+    }
+
+    /// Returns null unless the cluster imports a range.
+    public @Nullable ImportedRange importedRange() {
+        return configuration.importedRange;
     }
 
     void setSettings(Settings stored) {

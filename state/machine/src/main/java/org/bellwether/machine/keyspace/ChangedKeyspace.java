@@ -1,5 +1,7 @@
 package org.bellwether.machine.keyspace;
 
+import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.TreeBytes;
 import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +55,7 @@ public final class ChangedKeyspace implements Keyspace {
     private final ChangeNotifier notifier;
     private final HistoryWriter history = new HistoryWriter();
     private final RemovedKeys removed = new RemovedKeys();
+    private final RangeFence fence = new RangeFence();
     private HiddenChanges earlier = HiddenChanges.NONE;
     private boolean hasOpenRevision;
     private Revision revision;
@@ -308,6 +311,21 @@ public final class ChangedKeyspace implements Keyspace {
         return rows;
     }
 
+    public RangeFence fence() {
+        return fence;
+    }
+
+    public QuotaMeter quotas() {
+        return rows.quotas();
+    }
+
+    /// Returns the size for the row of a collection whose changed blocks are here; null if it has none.
+    public @Nullable TreeBytes bytesAfter(CollectionRow before, Tree changed) {
+        return rulesVersion < RulesVersion.V10
+                ? null
+                : before.bytesAfter(changed, id -> new Block(block(id)));
+    }
+
     public ChangeNotifier notifier() {
         return notifier;
     }
@@ -331,6 +349,11 @@ public final class ChangedKeyspace implements Keyspace {
     /// times.
     public long addedExpiringRows() {
         return rows.size().addedExpiring();
+    }
+
+    /// Whether this entry has deleted all earlier rows.
+    public boolean isCleared() {
+        return rows.isCleared();
     }
 
     /// Returns the number of all rows.
@@ -543,6 +566,7 @@ public final class ChangedKeyspace implements Keyspace {
     }
 
     private void put(Bytes rowKey, @Nullable Versioned after) {
+        fence.onRow(catalog(), rowKey);
         long timerBefore = timerOf(rows.get(rowKey));
         long timer = timerOf(after);
         rows.put(rowKey, after);
@@ -612,6 +636,8 @@ public final class ChangedKeyspace implements Keyspace {
 
     /// Deletes all keys of all databases.
     public void clear() {
+        for (int database = 0; database < Limits.DATABASES; database++)
+            fence.onDatabase(catalog(), database);
         boolean changes = catalog().allKeys(rows.count()) > 0;
         if (catalog().hasLastingRows(now)) {
             for (int database = 0; database < Limits.DATABASES; database++)
@@ -671,7 +697,9 @@ public final class ChangedKeyspace implements Keyspace {
     /// Replaces the cluster's settings. That takes no revision.
     public void configure(Settings settings) {
         var catalog = rows.editCatalog();
+        var quotasBefore = catalog.quotas();
         catalog.setSettings(settings);
+        quotas().onConfigure(quotasBefore);
         catalog.histories = rulesVersion < RulesVersion.V6
                 ? SingleHistory.under(catalog.histories, settings, revision)
                 : catalog.histories.separated(revision, now).under(settings, revision, now);
@@ -679,6 +707,7 @@ public final class ChangedKeyspace implements Keyspace {
 
     /// Deletes all keys of one database. If others have keys too, its rows stay until the leader names them.
     public void flush(int database) {
+        fence.onDatabase(catalog(), database);
         long keys = catalog().keys(database, rows.count());
         if (keys > 0 && keys == catalog().allKeys(rows.count()) && !catalog().hasLastingRows(now)
                 && catalog().kept.pops() == 0) {
@@ -694,6 +723,10 @@ public final class ChangedKeyspace implements Keyspace {
     public void swap(int one, int other) {
         if (one == other) return;
         rows.editCatalog().swap(one, other);
+        for (int database : List.of(one, other)) {
+            quotas().onSwap(database);
+            fence.onDatabase(catalog(), database);
+        }
         if (one == 0 || other == 0) loseHistory();
         advance();
         removed.addSwap(one, revision);

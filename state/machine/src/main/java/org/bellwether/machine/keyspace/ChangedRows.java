@@ -74,6 +74,7 @@ final class ChangedRows {
 
     // How much the entry has done.
     private final ChangeSize size = new ChangeSize();
+    private final QuotaMeter quotas;
     private long writes;
     /// The size of the blocks that were changed in this round. Each counts once.
     private long changedBlockBytes;
@@ -123,6 +124,7 @@ final class ChangedRows {
         this.rows = LinkedHashMap.newLinkedHashMap(expected);
         this.count = storage.metadata().keys();
         this.sum = new TableChecksum.Sum(storage.metadata().checksum());
+        this.quotas = new QuotaMeter(this, storage);
     }
 
     static Versioned ownRow(Bytes value, long deadline) {
@@ -180,6 +182,7 @@ final class ChangedRows {
         countRows(row.key, (after == null ? 0 : 1) - (row.now == null ? 0 : 1));
         size.onChange(row.key, row.now, after, !row.isChanged);
         writes++;
+        if (!catalog.quotas().isEmpty()) quotas.onChange(row.key, row.now, after);
         moveToChanged(row);
         row.now = after;
         if (sorted != null) sorted.put(row.key, after);
@@ -221,6 +224,10 @@ final class ChangedRows {
 
     ChangeSize size() {
         return size;
+    }
+
+    QuotaMeter quotas() {
+        return quotas;
     }
 
     int changedRows() {
@@ -308,6 +315,10 @@ final class ChangedRows {
         return cleared ? List.of() : storage.expiredKeys(now, Limits.DUE_KEYS_MAX);
     }
 
+    boolean isCleared() {
+        return cleared;
+    }
+
     long count() {
         return count;
     }
@@ -326,6 +337,7 @@ final class ChangedRows {
     void clear() {
         if (count > 0 || isCatalogChanged) writes++;
         size.onCleared();
+        quotas.growth().clear();
         sorted = null;
         cleared = true;
         sum = new TableChecksum.Sum();
@@ -356,7 +368,8 @@ final class ChangedRows {
                 sum.remove(change.key(), change.before());
             if (change.value() != null) sum.add(change.key(), change.value());
         }
-        return new RowChanges(all, metadata.withChecksum(sum.checksum()), cleared, growth);
+        return new RowChanges(all, metadata.withChecksum(sum.checksum()), cleared, growth,
+                quotas.growth());
     }
 
     private List<Change> changes() {

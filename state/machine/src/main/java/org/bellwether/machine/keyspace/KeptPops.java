@@ -167,7 +167,8 @@ public final class KeptPops {
         for (int fromEnd = 0; fromEnd < part.elements().size(); fromEnd++)
             list.insert(isLeft ? fromEnd : list.size() - fromEnd, part.elements().get(fromEnd));
         blocks.commit(keyspace);
-        keyspace.write(database, key, new RowValue(before.with(list).encode(), true),
+        keyspace.write(database, key,
+                new RowValue(before.with(list, keyspace.bytesAfter(before, list)).encode(), true),
                 queue.deadline());
         keyspace.notifier().addEvent(new KeyEvent(database, key, ValueType.LIST.eventGroup(),
                 isLeft ? "lpush" : "rpush", keyspace.nextRevision()));

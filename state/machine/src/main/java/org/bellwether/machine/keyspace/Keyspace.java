@@ -104,9 +104,12 @@ public interface Keyspace {
     /// Returns the bytes of a block, or of a row of [Garbage].
     default byte[] block(long id) {
         var row = blockRow(id);
-        if (row == null)
-            throw new CorruptStorageException("block " + id + " of a collection is missing");
+        if (row == null) throw missingBlock(id);
         return row.value().array();
+    }
+
+    static CorruptStorageException missingBlock(long id) {
+        return new CorruptStorageException("block " + id + " of a collection is missing");
     }
 
     /// Whether the key may have changed after a revision, although it looks as it did then. Only

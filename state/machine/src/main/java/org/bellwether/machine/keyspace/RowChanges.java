@@ -11,7 +11,7 @@ import org.bellwether.storage.RowStorage;
 /// @param deletesAll whether all rows are deleted first
 /// @param growth     of the tables by these changes
 public record RowChanges(List<RowStorage.Change> changes, CommitMetadata metadata,
-        boolean deletesAll, RowTotals growth) {
+        boolean deletesAll, RowTotals growth, PrefixSizes prefixGrowth) {
     /// Applies the changes as the next entry; see [RowStorage#commit].
     public void commitTo(RowStorage storage) {
         var next = metadata.withAppliedIndex(storage.appliedIndex() + 1);

@@ -1,5 +1,7 @@
 package org.bellwether.machine.rows;
 
+import java.util.function.LongFunction;
+import org.bellwether.machine.tree.TreeBytes;
 import java.util.function.ToLongFunction;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,24 +19,40 @@ import org.jspecify.annotations.Nullable;
 /// @param timer   the deadline at which the collection has work to do, such as an expiring field; or [Versioned#NEVER]
 /// @param lengthBits no element was longer than this many bits can count. The leader estimates work by it
 /// @param numbers what the type keeps beside its elements
+/// @param treeBytes null for one block, for a string, and in a row from before version 10
 public record CollectionRow(ValueType type, Block root, boolean isLarge, long timer,
-        int lengthBits, long[] numbers) {
+        int lengthBits, long[] numbers, @Nullable TreeBytes treeBytes) {
     private static final List<ValueType> TYPES = List.of(ValueType.values());
     private static final long[] NO_NUMBERS = {};
     private static final int LARGE = 1;
     private static final int HAS_TIMER = 2;
     private static final int FLAG_BITS = 2;
+    private static final int HAS_BYTES = 0x80;
     /// For the size of a collection that has more than one block.
     private static final int ELEMENT_BYTES_MIN = 16;
+
+    public CollectionRow(ValueType type, Block root, boolean isLarge, long timer, int lengthBits,
+            long[] numbers) {
+        this(type, root, isLarge, timer, lengthBits, numbers, null);
+    }
 
     public static CollectionRow empty(ValueType type) {
         return new CollectionRow(type, Block.EMPTY, false, Versioned.NEVER, 0, NO_NUMBERS);
     }
 
     /// Returns the row after a change of its tree.
-    public CollectionRow with(Tree changed) {
+    public CollectionRow with(Tree changed, @Nullable TreeBytes changedBytes) {
         return new CollectionRow(type, changed.root(), isLarge, timer,
-                lengthBits(lengthBits, changed), numbers);
+                lengthBits(lengthBits, changed), numbers, changedBytes);
+    }
+
+    /// Returns the [#treeBytes] after a change of its tree.
+    public @Nullable TreeBytes bytesAfter(Tree changed, LongFunction<Block> blocks) {
+        if (changed.root().isLeaf() || type == ValueType.STRING) return null;
+        var before = root.isLeaf() ? TreeBytes.ofLeaf(root) : treeBytes;
+        return before == null
+                ? TreeBytes.sample(changed.root(), blocks)
+                : before.after(changed, blocks);
     }
 
     /// Returns the [#lengthBits] after a change of the tree.
@@ -56,21 +74,24 @@ public record CollectionRow(ValueType type, Block root, boolean isLarge, long ti
         var numbers = new long[in.get()];
         for (int i = 0; i < numbers.length; i++)
             numbers[i] = in.getLong();
-        return new CollectionRow(type, root, (flags & LARGE) != 0, timer, flags >> FLAG_BITS,
-                numbers);
+        return new CollectionRow(type, root, (flags & LARGE) != 0, timer,
+                (flags & HAS_BYTES - 1) >> FLAG_BITS, numbers,
+                (flags & HAS_BYTES) == 0 ? null : new TreeBytes(in.getLong(), in.getLong()));
     }
 
     public Bytes encode() {
         boolean hasTimer = timer != Versioned.NEVER;
-        int length = root.length() + 3 + Long.BYTES * (numbers.length + (hasTimer ? 1 : 0));
+        int length = root.length() + 3
+                + Long.BYTES * (numbers.length + (hasTimer ? 1 : 0) + (treeBytes == null ? 0 : 2));
         var rest = ByteBuffer.allocate(Block.padded(length) - root.length())
                 .put((byte) TYPES.indexOf(type))
                 .put((byte) (lengthBits << FLAG_BITS | (isLarge ? LARGE : 0)
-                        | (hasTimer ? HAS_TIMER : 0)));
+                        | (hasTimer ? HAS_TIMER : 0) | (treeBytes == null ? 0 : HAS_BYTES)));
         if (hasTimer) rest.putLong(timer);
         rest.put((byte) numbers.length);
         for (long number : numbers)
             rest.putLong(number);
+        if (treeBytes != null) rest.putLong(treeBytes.bytes()).putLong(treeBytes.sampledSize());
         return Bytes.wrap(root.arrayEndingWith(rest.array()));
     }
 
@@ -82,19 +103,31 @@ public record CollectionRow(ValueType type, Block root, boolean isLarge, long ti
                 : ByteBuffer.wrap(value.array()).getLong(flagsAt + 1);
     }
 
-    /// Returns an estimate of the size of all rows of the collection, for planning work. It reads no
-    /// block, and is far too high if one element was much longer than the others.
+    /// Returns the size of the collection, for planning work. It reads no block. For a row from before
+    /// version 10, it is far too high if one element was much longer than the others.
     public long estimatedBytes() {
         if (root.isLeaf()) return root.length();
-        return root.size() * Math.max(ELEMENT_BYTES_MIN, 1L << lengthBits >> 1);
+        return treeBytes != null
+                ? treeBytes.bytes()
+                : root.size() * Math.max(ELEMENT_BYTES_MIN, 1L << lengthBits >> 1);
+    }
+
+    /// Returns the size that users see, and that quotas count.
+    ///
+    /// @param blocks read only for a row from before version 10
+    public long bytes(LongFunction<Block> blocks) {
+        if (type == ValueType.STRING) return numbers[StringPieces.LENGTH];
+        return root.isLeaf() || treeBytes != null
+                ? estimatedBytes()
+                : TreeBytes.sample(root, blocks).bytes();
     }
 
     /// @param history   see `Keyspace.shown`
-    /// @param treeBytes measures or estimates the blocks; not called for a string
-    public Result.Described describe(Versioned history, ToLongFunction<CollectionRow> treeBytes) {
+    /// @param measure measures or estimates the blocks; not called for a string
+    public Result.Described describe(Versioned history, ToLongFunction<CollectionRow> measure) {
         return new Result.Described(history, type.redisName(), type.encoding(isLarge),
                 type == ValueType.STRING
                         ? numbers[StringPieces.LENGTH]
-                        : treeBytes.applyAsLong(this));
+                        : measure.applyAsLong(this));
     }
 }

@@ -209,7 +209,7 @@ public final class StagedDatabase {
         staged.record(new Mutation.Duplicate(source.key, slot.key));
         if (collection == null) return;
         staged.attach(slot,
-                new StoredCollection(collection.toRow(collection.tree().copy()), staged.blocks));
+                new StoredCollection(collection.copy(), staged.blocks));
     }
 
     private Slot withValueOf(Slot source, Bytes key) {

@@ -228,7 +228,7 @@ final class StagedKeys {
         slots.forEach((at, slot) -> {
             var collection = slot.collection;
             if (collection != null && collection.isChanged())
-                to.rewrite(at, collection.toRow(collection.tree().root()));
+                to.rewrite(at, collection.toRow(to));
         });
         events.forEach(to.notifier()::addEvent);
     }
@@ -265,7 +265,7 @@ final class StagedKeys {
             isChanged = to.write(at, new RowValue(slot.string, false), slot.deadline,
                     newTraits(slot));
         } else if (collection != null && !collection.isGone()) {
-            var row = collection.toRow(collection.tree().root()).encode();
+            var row = collection.toRow(to).encode();
             isChanged = to.write(at, new RowValue(row, true), slot.deadline, newTraits(slot));
         } else {
             isChanged = to.unlink(at.database(), at.key());

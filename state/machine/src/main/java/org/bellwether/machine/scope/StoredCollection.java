@@ -1,5 +1,7 @@
 package org.bellwether.machine.scope;
 
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.tree.TreeBytes;
 import java.util.Arrays;
 import java.util.List;
 import org.bellwether.api.Bytes;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoredCollection {
     private final ValueType type;
     private final Tree tree;
-    private final int lengthBits;
+    private final CollectionRow before;
     private boolean isLarge;
     private long timer;
     private long[] numbers;
@@ -32,7 +34,7 @@ public final class StoredCollection {
     StoredCollection(CollectionRow row, StagedBlocks blocks) {
         this.type = row.type();
         this.tree = blocks.tree(row.root());
-        this.lengthBits = row.lengthBits();
+        this.before = row;
         this.isLarge = row.isLarge();
         this.timer = row.timer();
         this.numbers = row.numbers();
@@ -100,9 +102,19 @@ public final class StoredCollection {
         return isChanged || tree.isChanged();
     }
 
-    CollectionRow toRow(Block root) {
+    /// @param to has the changed blocks
+    CollectionRow toRow(ChangedKeyspace to) {
+        return toRow(tree.root(), to.bytesAfter(before, tree));
+    }
+
+    /// Returns the row of a copy with blocks of its own.
+    CollectionRow copy() {
+        return toRow(tree.copy(), tree.isChanged() ? null : before.treeBytes());
+    }
+
+    private CollectionRow toRow(Block root, @Nullable TreeBytes bytes) {
         return new CollectionRow(type, root, isLarge, timer,
-                CollectionRow.lengthBits(lengthBits, tree), numbers);
+                CollectionRow.lengthBits(before.lengthBits(), tree), numbers, bytes);
     }
 
     /// Returns the mutation that [#restore] takes.

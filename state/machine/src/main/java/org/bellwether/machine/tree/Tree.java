@@ -1,5 +1,6 @@
 package org.bellwether.machine.tree;
 
+import java.util.ArrayList;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -16,6 +17,7 @@ public final class Tree {
     public static final int BLOCK_BYTES_MAX = 1920;
 
     private static final int SEARCH_STEPS = 5;
+    private static final int DISCARDED_LEAVES_MAX = 16;
 
     private final BlockStore store;
     private final Work work;
@@ -24,6 +26,8 @@ public final class Tree {
     private long size;
     private boolean isChanged;
     private int longestAdded;
+    private long addedBytes;
+    private @Nullable List<Long> discardedLeaves = List.of();
     private @Nullable TreeListener listener;
 
     // The state of the running change.
@@ -58,6 +62,16 @@ public final class Tree {
     /// Returns the length of the longest element that was written through this object.
     public int longestAdded() {
         return longestAdded;
+    }
+
+    /// Returns the growth of all elements through this object, apart from the [#discardedLeaves].
+    public long addedBytes() {
+        return addedBytes;
+    }
+
+    /// Returns the IDs of the leaves that were removed unread; null if they are more than a few.
+    public @Nullable List<Long> discardedLeaves() {
+        return discardedLeaves;
     }
 
     // Reading.
@@ -150,9 +164,9 @@ public final class Tree {
             previous = found < 0 ? null : block.value(found);
             int index = found < 0 ? ~found : found;
             setGrowth(isFirst && index == 0, isLast && index == block.count());
-            return found < 0
+            return replacing(block, found < 0
                     ? block.splice(index, index, List.of(element))
-                    : block.withValue(index, element);
+                    : block.withValue(index, element));
         }
         int index = block.childFor(element.key());
         var child = child(block, index);
@@ -204,7 +218,7 @@ public final class Tree {
             work.add(SEARCH_STEPS);
             int index = block.search(key);
             previous = index < 0 ? null : counted(block.value(index));
-            return index < 0 ? block : block.splice(index, index + 1, List.of());
+            return index < 0 ? block : replacing(block, block.splice(index, index + 1, List.of()));
         }
         int index = block.childFor(key);
         var child = child(block, index);
@@ -240,7 +254,8 @@ public final class Tree {
             longestAdded = Math.max(longestAdded, value.length);
             int index = (int) position;
             var key = added == 0 ? block.key(index) : Element.NONE;
-            return block.splice(index, index + 1 - added, List.of(new Element(key, value)));
+            return replacing(block,
+                    block.splice(index, index + 1 - added, List.of(new Element(key, value))));
         }
         var place = block.placeOf(position, below);
         var child = child(block, place.index());
@@ -267,7 +282,7 @@ public final class Tree {
         if (block.isLeaf()) {
             int end = (int) Math.min(block.count(), position + count);
             size -= end - position;
-            return block.splice((int) position, end, List.of());
+            return replacing(block, block.splice((int) position, end, List.of()));
         }
         var place = block.placeOf(position, below);
         int index = place.index();
@@ -280,9 +295,25 @@ public final class Tree {
         int end = index;
         for (; end < block.count() && before - size + block.childSize(end) <= count; end++) {
             size -= block.childSize(end);
-            store.discard(block.childId(end));
+            discard(block, end);
         }
         return block.splice(index, end, List.of());
+    }
+
+    private void discard(Block parent, int index) {
+        store.discard(parent.childId(index));
+        if (discardedLeaves == null) return;
+        if (parent.level() > 1 || discardedLeaves.size() == DISCARDED_LEAVES_MAX) {
+            discardedLeaves = null;
+        } else {
+            if (discardedLeaves.isEmpty()) discardedLeaves = new ArrayList<>();
+            discardedLeaves.add(parent.childId(index));
+        }
+    }
+
+    private Block replacing(Block leaf, Block changed) {
+        addedBytes += changed.length() - leaf.length();
+        return changed;
     }
 
     /// Fills an empty tree. This is many times faster than to add each element.
@@ -292,8 +323,10 @@ public final class Tree {
         if (size > 0) throw new IllegalStateException("the tree is not empty");
         if (elements.isEmpty()) return;
         if (listener != null) listener.load(elements);
-        for (var element : elements)
+        for (var element : elements) {
             longestAdded = Math.max(longestAdded, Block.bytesOf(element));
+            addedBytes += Block.bytesOf(element);
+        }
         root = shape.build(elements);
         size = elements.size();
         isChanged = true;

@@ -22,7 +22,6 @@ public final class TreeSample {
     private final Stratum dense = new Stratum();
     private final long bytes;
     private double innerBytes;
-    private long readBytes;
 
     /// The leaves of one kind.
     private final class Stratum {
@@ -42,7 +41,7 @@ public final class TreeSample {
             var sizes = new LongSummaryStatistics();
             for (int gap = Integer.highestOneBit(candidates.size()); gap > 0; gap /= 2) {
                 for (int i = gap - 1; i < candidates.size() && !suffice(sizes); i += 2 * gap)
-                    sizes.accept(read(candidates.get(i)).length());
+                    sizes.accept(blocks.apply(candidates.get(i)).length());
             }
             if (sizes.getCount() < 2) return leaves * sizes.getSum();
             double usual = (double) (sizes.getSum() - sizes.getMax()) / (sizes.getCount() - 1);
@@ -67,11 +66,6 @@ public final class TreeSample {
         return bytes;
     }
 
-    /// Returns the size of the blocks that were read.
-    public long readBytes() {
-        return readBytes;
-    }
-
     private void visit(Block block, int leavesMax, double weight) {
         innerBytes += weight * block.length();
         if (block.level() == 1) {
@@ -79,7 +73,8 @@ public final class TreeSample {
         } else if (!block.isLeaf()) {
             int count = Math.min(block.count(), leavesMax);
             for (int i = 0; i < count; i++) {
-                visit(read(block.childId(spread(i, count, block.count()))), leavesMax / count,
+                visit(blocks.apply(block.childId(spread(i, count, block.count()))),
+                        leavesMax / count,
                         weight * block.count() / count);
             }
         }
@@ -98,11 +93,5 @@ public final class TreeSample {
     /// Returns the middle of one of `count` equal parts of `all` items.
     private static int spread(int part, int count, int all) {
         return (2 * part + 1) * all / (2 * count);
-    }
-
-    private Block read(long id) {
-        var block = blocks.apply(id);
-        readBytes += block.length();
-        return block;
     }
 }

@@ -1,7 +1,7 @@
 package org.bellwether.machine.views;
 
+import java.util.function.LongFunction;
 import org.bellwether.machine.rows.CollectionRow;
-import org.bellwether.machine.tree.TreeSample;
 import org.bellwether.machine.tree.Block;
 import java.util.function.ToLongFunction;
 import java.util.ArrayDeque;
@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 public final class KeyWalk {
     private static final int SLICE_KEYS = 4_096;
     private static final int SLICE_BYTES = 4 * 1024 * 1024;
-    private static final int SAMPLED_LEAVES = 256;
 
     private final Deque<Location> prefixes;
     private final boolean measures;
@@ -53,13 +52,14 @@ public final class KeyWalk {
         var now = view.now();
         long[] left = {SLICE_KEYS, SLICE_BYTES};
         var keyspace = new ViewKeyspace(view.rows());
-        ToLongFunction<CollectionRow> treeBytes = collection -> {
-            if (!measures) return collection.estimatedBytes();
-            var sample = new TreeSample(collection.root(), id -> new Block(keyspace.block(id)),
-                    SAMPLED_LEAVES);
-            left[1] -= sample.readBytes();
-            return sample.bytes();
+        LongFunction<Block> blocks = id -> {
+            var block = new Block(keyspace.block(id));
+            left[1] -= block.length();
+            return block;
         };
+        ToLongFunction<CollectionRow> treeBytes = collection -> measures
+                ? collection.bytes(blocks)
+                : collection.estimatedBytes();
         while (!isAtEnd() && left[0] > 0 && left[1] > 0) {
             var prefix = prefixes.getFirst();
             from = view.scanAll(prefix.database(), prefix.key(), from == null ? prefix.key() : from,

@@ -36,7 +36,9 @@ public final class OutcomeErrors {
                     : "ERR " + malformed.what();
             case Refusal.Rejected(var error) -> error;
             case Refusal.Conflict conflict ->
-                (conflict.equals(Refusal.IMPORTING) ? "READONLY " : "ERR ") + conflict.what();
+                (conflict.equals(Refusal.IMPORTING) || conflict.equals(Refusal.IMPORTING_RANGE)
+                        ? "READONLY "
+                        : "ERR ") + conflict.what();
             case Refusal.Lost(var write) -> "ERR the write " + write + " was lost in a failover";
             case Refusal.Compacted _, Refusal.NotYet _, Refusal.NoLease _ ->
                 "ERR no Redis command has such a refusal";

@@ -1,0 +1,123 @@
+package org.bellwether.node.writes;
+
+import org.bellwether.machine.keyspace.QuotaMeter;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
+import org.bellwether.machine.OpenEntry;
+import org.bellwether.machine.redelivery.WorkerSigns;
+import org.bellwether.node.eviction.Eviction;
+import org.bellwether.node.loop.Loop;
+import org.bellwether.store.Quota;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether the quotas allow a write that the leader has just executed. It lives for one term.
+///
+/// A write is refused if it adds to the keys of a quota, and leaves them above it. The quota is then
+/// *full* for a moment, in which the [JobReserve] protects the jobs in its keys.
+final class QuotaCheck {
+    private static final long FULL_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final LayeredLog log;
+    private final JobReserve jobs;
+    private final Eviction eviction;
+    private final Loop loop;
+    private final Map<Quota, Full> full = new HashMap<>();
+
+    private static final class Full {
+        final Shortage shortage;
+        long lastExcessNanos;
+
+        Full(Shortage shortage) {
+            this.shortage = shortage;
+        }
+    }
+
+    QuotaCheck(WriteParts parts, LayeredLog log, JobReserve jobs) {
+        this.log = log;
+        this.jobs = jobs;
+        this.eviction = parts.eviction();
+        this.loop = parts.loop();
+    }
+
+    /// Whether a quota is full, so that the leader must tell workers from producers.
+    boolean isAnyFull() {
+        return !full.isEmpty();
+    }
+
+    void onTick() {
+        var catalog = log.layers().catalog();
+        full.entrySet().removeIf(each -> !catalog.quotas().all().contains(each.getKey())
+                || loop.nanoTime() - each.getValue().lastExcessNanos > FULL_NANOS
+                        && log.sizeOf(each.getKey().keys(), catalog) <= each.getKey().bytesMax());
+    }
+
+    /// Returns a quota that forbids the entry's last write, or null.
+    @Nullable
+    Quota exceeded(OpenEntry entry) {
+        for (var each : entry.quotasOfWrite().entrySet()) {
+            if (each.getValue() > 0 && entry.isLimitedByQuotas()
+                    && !admits(entry, each.getKey(), each.getValue()))
+                return each.getKey();
+        }
+        return null;
+    }
+
+    private boolean admits(OpenEntry entry, Quota quota, long addedBytes) {
+        long bytes = sizeOf(entry, quota);
+        // The size before a swap is unknown, so it gets neither a margin nor the reserve.
+        boolean isSwap = QuotaMeter.isSwap(addedBytes);
+        if (isSwap
+                ? bytes <= quota.bytesMax()
+                : eviction.quotas().admits(quota, bytes - addedBytes, bytes, isCounted(quota)))
+            return true;
+        var state = full.computeIfAbsent(quota, _ -> new Full(new Shortage(loop, quota)));
+        state.lastExcessNanos = loop.nanoTime();
+        return !isSwap && jobs.admits(entry.workerSigns(), entry.bytes(),
+                updated(state, quota, bytes - addedBytes));
+    }
+
+    /// Whether the entry's last write has taken jobs that must stay in their queue.
+    boolean withholds(OpenEntry entry) {
+        if (full.isEmpty() || entry.workerSigns().jobs() == WorkerSigns.Jobs.NONE) return false;
+        for (var each : entry.quotasOfWrite().entrySet()) {
+            var quota = each.getKey();
+            var state = full.get(quota);
+            if (state != null && !QuotaMeter.isSwap(each.getValue())
+                    && jobs.withholds(entry.workerSigns(),
+                            updated(state, quota, sizeOf(entry, quota) - each.getValue())))
+                return true;
+        }
+        return false;
+    }
+
+    /// Called before the entry's last write is refused because it has [#exceeded] a quota.
+    void onRefused(OpenEntry entry, Quota quota) {
+        jobs.onRefused(entry.workerSigns(), true, Objects.requireNonNull(full.get(quota)).shortage);
+    }
+
+    private Shortage updated(Full state, Quota quota, long bytes) {
+        state.shortage.update(isCounted(quota) ? Math.max(bytes, quota.bytesMax()) : -1,
+                quota.bytesMax());
+        return state.shortage;
+    }
+
+    private long sizeOf(OpenEntry entry, Quota quota) {
+        return entry.sizeOf(quota.keys(), catalog -> log.sizeOf(quota.keys(), catalog));
+    }
+
+    private boolean isCounted(Quota quota) {
+        return eviction.quotaSizes().isCounted(quota.keys());
+    }
+
+    /// It begins in the words of Redis, for which client libraries look.
+    static Outcome refusalBy(Quota quota) {
+        return new Outcome.Refused(new Refusal.StorageFull(
+                "command not allowed when used memory > the quota of " + quota.keys()
+                        + ", which is "
+                        + quota.bytesMax() + " bytes"));
+    }
+}
