@@ -570,6 +570,10 @@
             <eclipse>
               <file>${maven.multiModuleProjectDirectory}/build/eclipse-format.xml</file>
             </eclipse>
+            <!-- Static imports first. -->
+            <importOrder>
+              <order>\#,</order>
+            </importOrder>
             <!-- Eclipse leaves no space after the commas between patterns. -->
             <replaceRegex>
               <name>comma between patterns</name>

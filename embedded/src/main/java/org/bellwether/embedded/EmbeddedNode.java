@@ -2,15 +2,15 @@ package org.bellwether.embedded;
 
 import java.util.List;
 import java.util.Objects;
-import org.bellwether.api.Address;
-import org.bellwether.server.start.StartOptions.Mode;
 import java.util.concurrent.CompletableFuture;
+import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.RemovedException;
+import org.bellwether.server.start.StartOptions.Mode;
 
 /// One node of a replicated store in this JVM. All methods may be called from any thread.
 ///

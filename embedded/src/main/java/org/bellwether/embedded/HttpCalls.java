@@ -1,19 +1,20 @@
 package org.bellwether.embedded;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
+import javax.net.ssl.SSLHandshakeException;
 import org.bellwether.api.Address;
 import org.bellwether.frontend.client.NodeHttp;
 import org.bellwether.frontend.tls.ClientTls;
-import org.bellwether.server.start.NodeCalls.Unanswered;
 import org.bellwether.server.start.NodeCalls;
+import org.bellwether.server.start.NodeCalls.Unanswered;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.net.http.HttpRequest;
-import javax.net.ssl.SSLHandshakeException;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpRequest.BodyPublishers;
 /// Sends the requests of a starting node to nodes in other processes.
 final class HttpCalls implements NodeCalls, AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(5);

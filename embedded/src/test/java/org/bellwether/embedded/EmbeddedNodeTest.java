@@ -1,6 +1,5 @@
 package org.bellwether.embedded;
 
-import org.bellwether.disk.Directories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -28,6 +27,7 @@ import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.Limits;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.Revision;
+import org.bellwether.disk.Directories;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.SecuritySettings;

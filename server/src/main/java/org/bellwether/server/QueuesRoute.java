@@ -1,6 +1,5 @@
 package org.bellwether.server;
 
-import org.bellwether.store.KeySelection;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Locale;
@@ -15,6 +14,7 @@ import org.bellwether.node.Node;
 import org.bellwether.node.queues.QueueFigures;
 import org.bellwether.node.queues.QueueFigures.Protection;
 import org.bellwether.node.queues.QueueReport;
+import org.bellwether.store.KeySelection;
 
 /// `/v1/queues`: the job queues whose keys the client may read. Used on the event loop.
 final class QueuesRoute {

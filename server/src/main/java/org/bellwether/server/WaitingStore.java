@@ -1,32 +1,32 @@
 package org.bellwether.server;
 
-import org.bellwether.api.KeyRange;
-import org.bellwether.api.SecurityRecord;
-import org.bellwether.store.HistoryState;
-import org.bellwether.store.KeyStatistics;
-import org.bellwether.api.Settings;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
-import org.bellwether.store.Backup;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
-import org.bellwether.store.Comparison;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyValueStore;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Limits;
-import org.bellwether.store.Listing;
 import org.bellwether.api.Member;
-import org.bellwether.store.NodeView;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.Revision;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Settings;
+import org.bellwether.store.Backup;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.Comparison;
+import org.bellwether.store.HistoryState;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.store.KeyValueStore;
+import org.bellwether.store.Listing;
+import org.bellwether.store.NodeView;
 import org.jspecify.annotations.Nullable;
 
 /// The store of a node that waits for a cluster: it has no data, and refuses every request.

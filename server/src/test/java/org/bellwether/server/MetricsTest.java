@@ -1,6 +1,5 @@
 package org.bellwether.server;
 
-import org.bellwether.resp.RespClient;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,6 +19,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.bellwether.resp.RespClient;
 import org.bellwether.testing.Await;
 import org.bellwether.testing.TestHttp;
 import org.junit.jupiter.api.AfterAll;

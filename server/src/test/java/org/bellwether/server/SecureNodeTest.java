@@ -1,7 +1,5 @@
 package org.bellwether.server;
 
-import org.bellwether.frontend.security.SecuritySettings;
-import java.util.Objects;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import javax.net.ssl.SSLHandshakeException;
 import org.bellwether.api.Address;
@@ -33,6 +32,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.Secrets;
+import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.tls.CertificateFiles;
 import org.bellwether.frontend.tls.Certificates;
 import org.bellwether.frontend.tls.ClientTls;

@@ -1,13 +1,12 @@
 package org.bellwether.simulation;
 
-import java.time.Duration;
 import static org.bellwether.simulation.ScriptedCluster.KEY;
 import static org.bellwether.simulation.ScriptedCluster.VALUE;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;

@@ -1,10 +1,10 @@
 package org.bellwether.simulation;
 
 import java.util.concurrent.Callable;
-import picocli.CommandLine.ExitCode;
-import picocli.CommandLine;
 import java.util.concurrent.atomic.AtomicInteger;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
 /// The program that `build/simulate` starts.

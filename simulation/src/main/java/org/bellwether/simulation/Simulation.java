@@ -1,6 +1,5 @@
 package org.bellwether.simulation;
 
-import org.bellwether.simulation.clients.QuotaClients;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +25,7 @@ import org.bellwether.simulation.clients.JobClients;
 import org.bellwether.simulation.clients.LeaseClients;
 import org.bellwether.simulation.clients.MixedPipelines;
 import org.bellwether.simulation.clients.Pipelines;
+import org.bellwether.simulation.clients.QuotaClients;
 import org.bellwether.simulation.clients.ScriptWorkload;
 import org.bellwether.simulation.clients.TxnClients;
 import org.bellwether.simulation.clients.Workload;

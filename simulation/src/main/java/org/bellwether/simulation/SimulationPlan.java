@@ -1,6 +1,5 @@
 package org.bellwether.simulation;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.List;
 import org.bellwether.api.Limits;
@@ -16,6 +15,7 @@ import org.bellwether.simulation.cluster.BinaryVersions;
 import org.bellwether.simulation.cluster.SimulatedNetwork;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.World;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// The settings that a seed chooses before a run begins. Times and sizes are small, so a short run

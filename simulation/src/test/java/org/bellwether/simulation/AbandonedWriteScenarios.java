@@ -1,7 +1,7 @@
 package org.bellwether.simulation;
 
-import static org.bellwether.simulation.ConnectionScenarios.scenario;
 import static org.bellwether.simulation.ConnectionScenarios.replicaOf;
+import static org.bellwether.simulation.ConnectionScenarios.scenario;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -13,7 +13,6 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
-import org.bellwether.store.WaitingCall;
 import org.bellwether.jobs.PopTracker;
 import org.bellwether.jobs.PopTracker.TrackedPop;
 import org.bellwether.jobs.ReplySocket;
@@ -22,6 +21,7 @@ import org.bellwether.node.redelivery.Recipient;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.simulation.world.World;
+import org.bellwether.store.WaitingCall;
 import org.junit.jupiter.api.Test;
 
 /// Which writes share a log entry, and with it a sync on each node. All times are virtual.

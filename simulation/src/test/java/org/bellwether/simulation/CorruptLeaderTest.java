@@ -1,8 +1,8 @@
 package org.bellwether.simulation;
 
+import static org.bellwether.simulation.HandoverTargetTest.third;
 import static org.bellwether.simulation.ScriptedCluster.KEY;
 import static org.bellwether.simulation.SickLeaderTest.work;
-import static org.bellwether.simulation.HandoverTargetTest.third;
 import static org.bellwether.simulation.world.World.MILLI;
 import static org.bellwether.simulation.world.World.SECOND;
 

@@ -1,15 +1,14 @@
 package org.bellwether.simulation;
 
-import org.bellwether.transport.PeerMessage;
 import static org.bellwether.simulation.ScriptedCluster.KEY;
 import static org.bellwether.simulation.ScriptedCluster.VALUE;
 
 import java.util.List;
-
 import org.bellwether.api.Command;
 import org.bellwether.simulation.Scenario.Option;
 import org.bellwether.simulation.world.FaultCounts;
 import org.bellwether.simulation.world.World;
+import org.bellwether.transport.PeerMessage;
 
 /// Scenarios with full disks that need a reliable network. [DiskScenarios] has the others.
 final class FullDiskScenarios {

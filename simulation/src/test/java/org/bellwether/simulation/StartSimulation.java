@@ -18,21 +18,21 @@ import org.bellwether.api.SecurityRecord;
 import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.directory.CorruptDirectory;
 import org.bellwether.server.directory.DirectoryCluster;
+import org.bellwether.server.start.Answer;
 import org.bellwether.server.start.Directory;
 import org.bellwether.server.start.Findings;
 import org.bellwether.server.start.PeerState;
 import org.bellwether.server.start.Proof;
 import org.bellwether.server.start.StartDecision;
 import org.bellwether.server.start.StartOptions;
+import org.bellwether.server.start.StartOptions.Mode;
+import org.bellwether.server.start.StartOptions.Place;
 import org.bellwether.server.start.StartStep;
 import org.bellwether.server.transport.Claim;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.Trace;
 import org.bellwether.simulation.world.World;
 import org.jspecify.annotations.Nullable;
-import org.bellwether.server.start.Answer;
-import org.bellwether.server.start.StartOptions.Place;
-import org.bellwether.server.start.StartOptions.Mode;
 /// Machines whose supervisor starts a node again and again, while its directory is lost, its log is
 /// corrupted, or it is removed. Each run has one spelling of the options.
 ///

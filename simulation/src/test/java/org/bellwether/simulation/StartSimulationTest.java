@@ -1,12 +1,13 @@
 package org.bellwether.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.stream.LongStream;
+import org.bellwether.simulation.StartSimulation.StartBug;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.bellwether.simulation.StartSimulation.StartBug;
 class StartSimulationTest {
     private static final long FIRST = Long.getLong("simulation.seed", 1);
     private static final int SEEDS = Integer.getInteger("bootstrap.seeds", 1_000);

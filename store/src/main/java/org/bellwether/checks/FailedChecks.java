@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bellwether.api.ClusterView;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Member;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// The failed checks of all nodes, as a note of the cluster with a line `NODE CHECK MILLIS REASON`

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Result;
 import org.bellwether.api.Sequence;
 import org.bellwether.request.OrderedRequest.Kind;
+import org.bellwether.store.PatientCaller;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which requests of one connection run together, so that they share commits and still take

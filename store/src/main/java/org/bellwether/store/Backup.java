@@ -1,7 +1,7 @@
 package org.bellwether.store;
 
-import org.bellwether.api.Revision;
 import java.util.function.Consumer;
+import org.bellwether.api.Revision;
 import org.jspecify.annotations.Nullable;
 
 /// A consistent copy of all keys and values, as the bytes of a backup file. Writes continue while it is read.

@@ -1,9 +1,9 @@
 package org.bellwether.store;
 
+import java.time.Instant;
 import org.bellwether.api.Ack;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.NodeId;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// An event in the cluster, as one node saw it. Each node keeps its latest [NodeLimits#EVENTS_MAX] events. Another node

@@ -1,8 +1,8 @@
 package org.bellwether.store;
 
+import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One node's data at the state of one log entry, to compare it with other nodes, range by range.

@@ -1,16 +1,16 @@
 package org.bellwether.store;
 
-import org.bellwether.api.Refusal;
-import org.bellwether.api.Step;
-import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
-import org.bellwether.api.Result;
-import org.bellwether.api.Command;
-import org.bellwether.api.Revision;
-import org.bellwether.api.Outcome;
-import org.bellwether.api.Read;
 import java.util.List;
 import java.util.function.Supplier;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Step;
 import org.jspecify.annotations.Nullable;
 
 /// The keys as one script sees them, with its own changes. No other write is performed while it

@@ -1,8 +1,8 @@
 package org.bellwether.store;
 
-import org.bellwether.api.Bytes;
 import java.util.List;
 import java.util.function.Consumer;
+import org.bellwether.api.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Figures about the keys of one node. Threads are as in [KeyValueStore].

@@ -1,13 +1,13 @@
 package org.bellwether.store;
 
-import org.bellwether.api.Result;
-import org.bellwether.api.RangeRead;
-import org.bellwether.api.Revision;
-import org.bellwether.api.Outcome;
-import org.bellwether.api.Read;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.RangeRead;
+import org.bellwether.api.Read;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
 
 /// The keys of one node that start with a prefix, and their values, at one moment, to read them in pages while writes continue.
 ///

@@ -1,8 +1,8 @@
 package org.bellwether.store;
 
-import org.bellwether.api.NodeId;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.bellwether.api.NodeId;
 
 /// Carries notices between the front ends of different nodes. Threads are as in [KeyValueStore].
 ///

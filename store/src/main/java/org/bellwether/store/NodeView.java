@@ -1,8 +1,8 @@
 package org.bellwether.store;
 
+import java.time.Duration;
 import org.bellwether.api.Member;
 import org.bellwether.api.Revision;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one node at this moment, as the node itself sees it.

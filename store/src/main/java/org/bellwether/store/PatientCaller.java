@@ -1,8 +1,8 @@
 package org.bellwether.store;
 
-import org.bellwether.api.Sequence;
-import org.bellwether.api.Outcome;
 import java.util.function.Consumer;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Sequence;
 
 /// A caller of a [KeyValueStore] that has chosen no timeout of its own, and waits for a busy
 /// cluster. Its request times out only once the quorum [has stalled][KeyValueStore#stalledNanos]

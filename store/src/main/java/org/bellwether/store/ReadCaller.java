@@ -1,10 +1,10 @@
 package org.bellwether.store;
 
+import java.util.function.Consumer;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Refusal;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import java.util.function.Consumer;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.jspecify.annotations.Nullable;
 

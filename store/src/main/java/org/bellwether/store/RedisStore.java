@@ -1,14 +1,14 @@
 package org.bellwether.store;
 
-import org.bellwether.api.Bytes;
-import org.bellwether.api.Result;
-import org.bellwether.api.StoreCall;
-import org.bellwether.api.Consistency;
-import org.bellwether.api.Revision;
-import org.bellwether.api.ScriptEdit;
-import org.bellwether.api.Outcome;
 import java.util.List;
 import java.util.function.Consumer;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.StoreCall;
 import org.jspecify.annotations.Nullable;
 
 /// A [KeyValueStore] with the methods that only the Redis front end calls.

@@ -1,8 +1,8 @@
 package org.bellwether.store;
 
+import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import java.util.Objects;
 
 /// The scripts and functions that clients have loaded, as the log stores them. Only programs that serve clients understand the
 /// content.

@@ -1,10 +1,10 @@
 package org.bellwether.store;
 
-import org.bellwether.api.Settings;
-import org.bellwether.api.Limits;
-import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.KeyRange;
+import org.bellwether.api.Limits;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Settings;
+import org.bellwether.api.SettingsEdit;
 
 /// The settings and limits by which a front end checks a request, as far as this node knows them.
 public interface StoreCatalog {

@@ -1,8 +1,8 @@
 package org.bellwether.store;
 
-import org.bellwether.api.Outcome;
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.bellwether.api.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /// Reads all of a node's data as of one moment, to back it up or to compare it.

@@ -1,15 +1,5 @@
 package org.bellwether.store;
 
-import org.bellwether.api.Limits;
-import org.bellwether.api.Ack;
-import org.bellwether.api.StoreRequest;
-import org.bellwether.api.KeyValueClient;
-import org.bellwether.api.Command;
-import org.bellwether.api.Consistency;
-import org.bellwether.api.Outcome;
-import org.bellwether.api.ClusterView;
-import org.bellwether.api.SecurityRecord;
-import org.bellwether.api.Read;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -17,6 +7,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import org.bellwether.api.Ack;
+import org.bellwether.api.ClusterView;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyValueClient;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.StoreRequest;
 
 /// Gives other threads access to a [KeyValueStore] in the same process. Each request is passed to the store's event
 /// loop. Every future completes: if the store throws or its loop has ended, with that exception.

@@ -1,16 +1,16 @@
 package org.bellwether.store;
 
-import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
-import org.bellwether.api.Result;
-import org.bellwether.api.Ack;
-import org.bellwether.api.Command;
-import org.bellwether.api.Consistency;
-import org.bellwether.api.Outcome;
-import org.bellwether.api.Read;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Result;
 import org.jspecify.annotations.Nullable;
 
 /// The writes and reads of a [KeyValueStore].

@@ -1,8 +1,8 @@
 package org.bellwether.store;
 
-import org.bellwether.api.Versioned;
-import org.bellwether.api.ClusterView;
 import java.util.List;
+import org.bellwether.api.ClusterView;
+import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a node and of its cluster, for routing, timeouts and monitoring.

@@ -1,12 +1,5 @@
 package org.bellwether.store;
 
-import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
-import org.bellwether.api.Command;
-import org.bellwether.api.Refusal;
-import org.bellwether.api.StoreCall;
-import org.bellwether.api.WaitForm;
-import org.bellwether.api.Read;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.time.Duration;
@@ -14,6 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.StoreCall;
+import org.bellwether.api.WaitForm;
 import org.jspecify.annotations.Nullable;
 
 /// A command of Redis that waits for data, for [RedisStore#await].

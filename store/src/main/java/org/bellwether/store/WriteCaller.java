@@ -1,8 +1,8 @@
 package org.bellwether.store;
 
+import java.util.function.Consumer;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import java.util.function.Consumer;
 
 /// A caller of [KeyValueStore#write] whose writes must keep their order, or whose memory is limited. A write that returns a value
 /// above [Limits#valueBytesMax] takes two steps: the node reads the value, and then writes if the key is unchanged.

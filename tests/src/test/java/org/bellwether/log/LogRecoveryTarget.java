@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.bellwether.disk.Disk;
+import org.bellwether.disk.HeapDisk;
 import org.bellwether.raft.Ballot;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Persist;
 import org.bellwether.raft.Position;
 import org.bellwether.tests.fuzz.FuzzTarget;
-import org.bellwether.disk.HeapDisk;
 
 /// `bell check` and a start, on a log in which one file is replaced. A log that starts must return its entries.
 ///

@@ -3,11 +3,11 @@ package org.bellwether.archive.backups;
 import java.io.IOException;
 import java.time.Duration;
 import org.bellwether.api.ClusterId;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.store.ArchiveLocation;
 import org.bellwether.checks.CheckProbe;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that a node could restore the backups and take over their upload. Called on the loop.

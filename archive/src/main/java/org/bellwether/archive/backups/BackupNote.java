@@ -1,6 +1,5 @@
 package org.bellwether.archive.backups;
 
-import org.bellwether.raft.Lineage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.bellwether.api.ClusterId;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
@@ -22,6 +20,8 @@ import org.bellwether.archive.backups.format.FullBackup;
 import org.bellwether.checks.CheckFailure;
 import org.bellwether.checks.FailedChecks;
 import org.bellwether.checks.SelfCheck;
+import org.bellwether.raft.Lineage;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// The schedule and its progress, as a [note][Settings#note] of the cluster. It is immutable;

@@ -1,8 +1,5 @@
 package org.bellwether.archive.backups;
 
-import org.bellwether.raft.Entry;
-import org.bellwether.raft.Membership;
-import org.bellwether.request.RulesVersion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -13,6 +10,9 @@ import java.util.Objects;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.Dates;
 import org.bellwether.archive.backups.store.ArchiveLocation;
+import org.bellwether.raft.Entry;
+import org.bellwether.raft.Membership;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.text.DurationText;
 import org.jspecify.annotations.Nullable;
 

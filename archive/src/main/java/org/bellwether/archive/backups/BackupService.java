@@ -9,12 +9,12 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.bellwether.api.ChangeFeed;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.snapshots.CommittedLog;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the cluster's [BackupNote] on one node (ADR 26). Every node keeps the entries that the

@@ -1,6 +1,5 @@
 package org.bellwether.archive.backups;
 
-import org.bellwether.raft.Membership;
 import java.io.IOException;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.format.ArchiveListing;
@@ -9,6 +8,7 @@ import org.bellwether.archive.backups.format.CorruptObjectException;
 import org.bellwether.archive.backups.format.LogPart;
 import org.bellwether.archive.backups.format.WrongKeyException;
 import org.bellwether.raft.Entry;
+import org.bellwether.raft.Membership;
 
 /// Keeps a cluster that runs from disk snapshots out of the archive of its original.
 ///

@@ -1,8 +1,8 @@
 package org.bellwether.archive.backups;
 
 import java.time.Duration;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.archive.backups.BackupNote.Field;
+import org.bellwether.store.KeyValueStore;
 
 /// Notes an error when writes wait too long for their upload. Every node does this, because an uploader
 /// that hangs reports nothing. Used on the loop.

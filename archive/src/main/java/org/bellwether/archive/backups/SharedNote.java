@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Settings;
+import org.bellwether.store.KeyValueStore;
 
 /// Changes a [note][Settings#note] that several nodes write. Used on the node's loop.
 ///

@@ -13,15 +13,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.bellwether.store.Backup;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Revision;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.node.snapshots.CommittedLog;
 import org.bellwether.raft.Entry;
+import org.bellwether.store.Backup;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// The node, for the threads that upload. Their calls run on its loop, and block until it answers.

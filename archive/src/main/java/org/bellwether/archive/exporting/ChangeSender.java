@@ -1,6 +1,5 @@
 package org.bellwether.archive.exporting;
 
-import org.bellwether.store.KeySelection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.redis.dump.RdbFormat;
 import org.bellwether.redis.dump.ValueDifference;
 import org.bellwether.redis.toolkit.Words;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a Redis replica the commands that lead from one [Moment] to the next. They form a transaction,

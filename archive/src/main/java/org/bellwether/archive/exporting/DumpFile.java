@@ -1,10 +1,10 @@
 package org.bellwether.archive.exporting;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import org.bellwether.api.ClusterId;
-import java.io.IOException;
-import java.nio.file.Path;
 import org.bellwether.redis.dump.RdbFormat;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package org.bellwether.archive.exporting;
 
-import org.bellwether.store.KeySelection;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.EOFException;
@@ -20,6 +19,7 @@ import org.bellwether.redis.dump.RdbFileWriter;
 import org.bellwether.redis.dump.RdbFormat;
 import org.bellwether.redis.dump.RdbOmission;
 import org.bellwether.redis.toolkit.Words;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

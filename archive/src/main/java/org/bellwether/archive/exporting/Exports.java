@@ -1,8 +1,5 @@
 package org.bellwether.archive.exporting;
 
-import org.bellwether.archive.importing.ImportState;
-import org.bellwether.api.Settings;
-import org.bellwether.store.KeySelection;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -13,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Settings;
+import org.bellwether.archive.importing.ImportState;
 import org.bellwether.node.TableWatch;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// The exports that one node runs. Used on its event loop.

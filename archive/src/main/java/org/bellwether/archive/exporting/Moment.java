@@ -1,14 +1,14 @@
 package org.bellwether.archive.exporting;
 
-import org.bellwether.store.KeySelection;
-import java.util.function.Predicate;
 import java.util.List;
+import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.WrittenRows;
 import org.bellwether.redis.dump.RawValue;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// The data of a node at one moment.

@@ -1,17 +1,17 @@
 package org.bellwether.archive.exporting;
 
+import java.io.IOException;
 import java.util.List;
+import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.TraitsRow;
 import org.bellwether.machine.keyspace.WrittenRows;
 import org.bellwether.machine.views.ViewKeyspace;
+import org.bellwether.redis.dump.RdbFileWriter;
+import org.bellwether.redis.dump.RdbFormat;
+import org.bellwether.redis.dump.RdbOmission;
 import org.bellwether.storage.View;
 import org.bellwether.store.KeySelection;
-import org.bellwether.redis.dump.RdbFormat;
-import java.io.IOException;
-import org.bellwether.api.Revision;
-import org.bellwether.redis.dump.RdbFileWriter;
-import org.bellwether.redis.dump.RdbOmission;
 
 /// The data of a node at one moment, for an RDB file. It is valid until its task returns.
 public final class RdbSnapshot {

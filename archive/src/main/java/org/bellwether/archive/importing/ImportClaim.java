@@ -1,12 +1,12 @@
 package org.bellwether.archive.importing;
 
-import java.util.Objects;
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package org.bellwether.archive.importing;
 
-import org.bellwether.store.ImportedRange;
 import java.io.IOException;
 import java.io.Serial;
 import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.Objects;
+import org.bellwether.store.ImportedRange;
 import org.jspecify.annotations.Nullable;
 
 /// Ends an import. The message tells the operator why, and what to do.

@@ -1,12 +1,12 @@
 package org.bellwether.archive.importing;
 
-import org.bellwether.store.ImportedRange;
-import org.bellwether.store.KeySelection;
-import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.archive.resp.Endpoint;
+import org.bellwether.store.ImportedRange;
+import org.bellwether.store.KeySelection;
+import org.jspecify.annotations.Nullable;
 
 /// How an import runs.
 ///

@@ -1,7 +1,5 @@
 package org.bellwether.archive.importing;
 
-import org.bellwether.store.KeySelection;
-import org.bellwether.store.ImportedRange;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -11,6 +9,8 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.resp.Endpoint;
+import org.bellwether.store.ImportedRange;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's note of an unfinished import; `docs/formats.md` has its text. Each batch changes it, so

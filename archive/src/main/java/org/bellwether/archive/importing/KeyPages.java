@@ -1,7 +1,7 @@
 package org.bellwether.archive.importing;
 
-import org.bellwether.store.KeySelection;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.machine.number.Integers;
+import org.bellwether.store.KeySelection;
 
 /// Lists the keys of a server or of the cluster, a page at a time. A key may come twice.
 public final class KeyPages {

@@ -1,20 +1,21 @@
 package org.bellwether.archive.importing;
 
-import java.util.TreeMap;
-import org.bellwether.api.Settings;
-import org.bellwether.archive.resp.RespSocket;
-import org.bellwether.store.KeySelection;
-import org.bellwether.store.Quota;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Settings;
 import org.bellwether.archive.importing.commands.FunctionLibraries;
 import org.bellwether.archive.importing.commands.ImportedCommand;
+import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.archive.resp.ServerError;
 import org.bellwether.redis.dump.ValuePart;
+import org.bellwether.store.KeySelection;
+import org.bellwether.store.Quota;
 
 /// The requirements that a cluster must meet to load a snapshot. Any thread may add to them.
 public final class SnapshotNeeds {

@@ -1,13 +1,13 @@
 package org.bellwether.cli.backup;
 
-import org.bellwether.api.Address;
-import org.bellwether.cli.client.ClusterStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import org.bellwether.api.Address;
 import org.bellwether.archive.backups.BackupHealth;
 import org.bellwether.archive.backups.format.Dates;
+import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;

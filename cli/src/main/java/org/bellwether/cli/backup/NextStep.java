@@ -2,8 +2,8 @@ package org.bellwether.cli.backup;
 
 import java.nio.file.Path;
 import org.bellwether.cli.options.ImageVolumes;
-import org.bellwether.text.Shell;
 import org.bellwether.server.directory.DirectoryOwner;
+import org.bellwether.text.Shell;
 
 /// Tells the operator how to start the node that a command has made.
 final class NextStep {

@@ -1,27 +1,25 @@
 package org.bellwether.cli.backup;
 
-import java.util.Objects;
-import org.bellwether.cli.moving.RangeRestore;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Model.CommandSpec;
-import org.bellwether.cli.options.SecretFiles;
-import org.bellwether.frontend.security.SecuritySettings;
-import org.bellwether.frontend.security.Authority;
-import org.bellwether.api.SecurityRecord;
-import java.util.List;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import org.bellwether.api.Address;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.cli.moving.RangeRestore;
 import org.bellwether.cli.options.Addresses;
 import org.bellwether.cli.options.AdvertiseOptions;
 import org.bellwether.cli.options.ArchiveOptions;
 import org.bellwether.cli.options.Listeners;
+import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.options.StorageKinds;
 import org.bellwether.cli.options.Voters;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.ProgressBar;
+import org.bellwether.frontend.security.Authority;
+import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
@@ -34,8 +32,10 @@ import org.bellwether.server.offline.RestoreSource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(name = "restore", description = {
         "Restores a backup file or a point in time, whole or in part.",

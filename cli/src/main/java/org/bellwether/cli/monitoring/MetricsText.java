@@ -1,11 +1,11 @@
 package org.bellwether.cli.monitoring;
 
-import java.util.regex.Pattern;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;

@@ -1,6 +1,5 @@
 package org.bellwether.cli.standin;
 
-import org.bellwether.resp.config.SaveRule;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -20,6 +19,7 @@ import org.bellwether.api.Setting;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.security.PortPassword;
+import org.bellwether.resp.config.SaveRule;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,6 +1,5 @@
 package org.bellwether.http;
 
-import org.bellwether.store.NodeLimits;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -36,6 +35,7 @@ import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.ReplyMemory;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Target;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the requests of one connection, starts them, and sends the replies in the order of the

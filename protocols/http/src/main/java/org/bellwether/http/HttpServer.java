@@ -1,6 +1,5 @@
 package org.bellwether.http;
 
-import org.bellwether.store.NodeLimits;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -30,7 +29,6 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
@@ -79,6 +77,8 @@ import org.bellwether.http.routes.VerifyRoutes;
 import org.bellwether.http.routes.WaitingRoutes;
 import org.bellwether.http.routes.WatchRoute;
 import org.bellwether.memory.MemoryBudget;
+import org.bellwether.store.KeyValueStore;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the HTTP API of one node.

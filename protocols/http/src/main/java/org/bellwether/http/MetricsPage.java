@@ -1,7 +1,7 @@
 package org.bellwether.http;
 
-import org.bellwether.frontend.security.Access;
 import java.util.function.BiConsumer;
+import org.bellwether.frontend.security.Access;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the figures of the node for Prometheus.

@@ -4,8 +4,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
-import org.bellwether.http.exchange.Reply.Stream;
 import org.bellwether.frontend.connections.SlicedWrites;
+import org.bellwether.http.exchange.Reply.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a body in pieces, no faster than the client reads it. If the stream fails, the connection

@@ -1,6 +1,5 @@
 package org.bellwether.http;
 
-import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.Limits;
 import org.bellwether.storage.TableFormat;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

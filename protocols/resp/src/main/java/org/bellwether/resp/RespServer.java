@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import org.bellwether.store.NodeLimits;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -31,6 +30,7 @@ import org.bellwether.resp.connection.RespPort;
 import org.bellwether.resp.connection.TcpReplySocket;
 import org.bellwether.resp.protocol.AheadParser;
 import org.bellwether.resp.session.RespPortState;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 

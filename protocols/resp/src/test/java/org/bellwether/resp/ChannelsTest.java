@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,6 +21,7 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.pubsub.Channels;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.testing.Await;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;

@@ -1,10 +1,10 @@
 package org.bellwether.resp;
 
-import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.bellwether.store.NodeLimits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

@@ -1,5 +1,15 @@
 package org.bellwether.resp;
 
+import static org.bellwether.resp.UsersTest.ADMIN;
+import static org.bellwether.resp.UsersTest.ANNE;
+import static org.bellwether.resp.UsersTest.connect;
+import static org.bellwether.resp.UsersTest.with;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.List;
 import java.util.Objects;
 import org.bellwether.api.Bytes;
@@ -16,15 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.bellwether.resp.UsersTest.ADMIN;
-import static org.bellwether.resp.UsersTest.ANNE;
-import static org.bellwether.resp.UsersTest.connect;
-import static org.bellwether.resp.UsersTest.with;
 
 /// Anne may do everything, but only in the databases 2 and 3.
 @Timeout(120)

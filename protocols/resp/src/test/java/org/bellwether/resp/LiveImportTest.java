@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import org.bellwether.store.KeySelection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,6 +21,7 @@ import org.bellwether.archive.resp.KeyCounter;
 import org.bellwether.archive.resp.RedisUrl;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.archive.resp.SnapshotRequest;
+import org.bellwether.store.KeySelection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import org.bellwether.store.NodeLimits;
 import static org.bellwether.resp.UsersTest.ADMIN;
 import static org.bellwether.resp.UsersTest.NO_AUTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,6 +17,7 @@ import org.bellwether.resp.commands.CommandTableTest;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.config.RespConfig.Waiver;
+import org.bellwether.store.NodeLimits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

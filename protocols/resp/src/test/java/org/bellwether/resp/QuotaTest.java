@@ -1,13 +1,14 @@
 package org.bellwether.resp;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.util.List;
+import org.bellwether.store.KeyStatistics.QuotaUse;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.bellwether.store.KeyStatistics.QuotaUse;
 @Timeout(120)
 class QuotaTest extends NodeFixture {
     private static final String KILOBYTE = "x".repeat(1_000);

@@ -1,8 +1,8 @@
 package org.bellwether.resp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.io.IOException;
 
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

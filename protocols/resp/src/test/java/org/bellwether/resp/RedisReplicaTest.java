@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import org.bellwether.store.KeySelection;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.OutputStream;
@@ -14,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.bellwether.archive.exporting.Export;
 import org.bellwether.archive.exporting.Exports;
 import org.bellwether.redis.dump.RdbFormat;
+import org.bellwether.store.KeySelection;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,14 +1,14 @@
 package org.bellwether.resp;
 
-import org.bellwether.api.Outcome;
-import org.bellwether.api.Result;
-import org.bellwether.api.Revision;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
 import org.bellwether.resp.config.RespConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import org.bellwether.request.RulesVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -25,6 +24,7 @@ import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.session.RespNode;
 import org.bellwether.testing.Await;

@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import org.bellwether.api.Read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,6 +20,7 @@ import java.util.regex.Pattern;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Read;
 import org.bellwether.frontend.loop.EventLoops.Kind;
 import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.resp.config.RespBounds;

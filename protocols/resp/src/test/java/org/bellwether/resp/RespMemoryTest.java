@@ -1,9 +1,5 @@
 package org.bellwether.resp;
 
-import java.util.Set;
-import java.util.stream.IntStream;
-import org.bellwether.api.Bytes;
-import org.bellwether.api.Command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,8 +8,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.config.RespConfig;

@@ -1,10 +1,5 @@
 package org.bellwether.resp;
 
-import java.time.Duration;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.Objects;
-import org.bellwether.api.ScriptEdit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.bellwether.resp.UsersTest.ADMIN;
 import static org.bellwether.resp.UsersTest.ANNE;
@@ -16,21 +11,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.ScriptEdit;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.testing.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scripts together with limits, users, transactions, channels and client-side caching.
 @Timeout(120)

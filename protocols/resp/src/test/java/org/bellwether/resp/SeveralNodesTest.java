@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import org.bellwether.store.NodeLimits;
 import static org.bellwether.resp.RespCluster.assertHears;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,7 +16,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
-import org.bellwether.store.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
 import org.bellwether.api.Read;
@@ -27,6 +25,8 @@ import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.store.Listing;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;

@@ -1,7 +1,5 @@
 package org.bellwether.resp;
 
-import java.util.Set;
-import java.util.regex.Pattern;
 import static org.bellwether.resp.UsersTest.ADMIN;
 import static org.bellwether.resp.UsersTest.ANNE;
 import static org.bellwether.resp.UsersTest.connect;
@@ -15,6 +13,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.bellwether.frontend.connections.PortUsers;
 import org.bellwether.frontend.security.AclText;
 import org.bellwether.frontend.security.PasswordHash;

@@ -1,17 +1,17 @@
 package org.bellwether.resp;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import org.bellwether.store.RedisStore;
 import org.jspecify.annotations.Nullable;
 
 /// Stands between the front end and the real store, where a test can record, hold or fail reads and

@@ -1,9 +1,9 @@
 package org.bellwether.log;
 
-import org.bellwether.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.bellwether.disk.Disk;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 

@@ -1,12 +1,10 @@
 package org.bellwether.node;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.machine.Machine;
@@ -30,6 +28,8 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.StorageCongestedException;
+import org.bellwether.store.ClusterEvent.Kind;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.transport.SnapshotHead;
 
 /// Applies committed entries in log order, answers their callers, and then releases the reads that

@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import org.bellwether.store.NodeLimits;
 import java.util.List;
 import org.bellwether.api.Outcome;
 import org.bellwether.machine.Machine;
@@ -16,6 +15,7 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.storage.StorageBehindException;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Applies entries so that none holds the loop for long. An entry runs on the loop, and pauses

@@ -5,11 +5,9 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.store.ProgramRunner;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.log.LogStore.LogSpace;
@@ -27,6 +25,8 @@ import org.bellwether.node.shutdown.GracefulShutdown;
 import org.bellwether.node.time.ClockReports;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.TableCorruption;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.ProgramRunner;
 import org.jspecify.annotations.Nullable;
 
 /// One node of the cluster, and its life cycle. All of its parts run on one [Loop], where nothing

@@ -1,18 +1,12 @@
 package org.bellwether.node;
 
-import java.time.Instant;
-import org.bellwether.node.time.UpgradeAnnouncement;
-import org.bellwether.raft.Raft;
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.store.NodeView;
-import org.bellwether.store.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.config.NodeSettings;
@@ -22,7 +16,13 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.time.ClusterTime;
+import org.bellwether.node.time.UpgradeAnnouncement;
+import org.bellwether.raft.Raft;
 import org.bellwether.storage.Storage;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.NodeView;
+import org.bellwether.store.ScriptRecord;
+import org.jspecify.annotations.Nullable;
 
 /// Describes a node and its cluster to clients and operators, also while the node starts and after
 /// it has stopped.

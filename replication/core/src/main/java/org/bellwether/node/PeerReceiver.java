@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import org.bellwether.node.time.OlderLeaderWatch;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.NodeId;
@@ -12,6 +11,7 @@ import org.bellwether.node.queues.QueueMonitor;
 import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.time.ClusterTime;
+import org.bellwether.node.time.OlderLeaderWatch;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Event;

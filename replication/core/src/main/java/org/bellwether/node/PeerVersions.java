@@ -1,10 +1,10 @@
 package org.bellwether.node;
 
-import org.bellwether.node.loop.InvariantChecks;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import org.bellwether.api.NodeId;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 

@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,6 +28,7 @@ import org.bellwether.raft.Synced;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 import org.slf4j.Logger;

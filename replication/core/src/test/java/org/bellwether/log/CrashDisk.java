@@ -2,7 +2,6 @@ package org.bellwether.log;
 
 import static org.bellwether.disk.Disk.BLOCK_BYTES;
 
-import org.bellwether.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import org.bellwether.disk.Disk;
 import org.jspecify.annotations.Nullable;
 
 /// A disk in memory that separates what programs see from what survives a power failure. At a

@@ -1,6 +1,5 @@
 package org.bellwether.log;
 
-import org.bellwether.disk.Disk;
 import static org.bellwether.log.LogFixture.BOOTSTRAP;
 import static org.bellwether.log.LogFixture.NODE;
 import static org.bellwether.log.LogFixture.after;
@@ -21,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
+import org.bellwether.disk.Disk;
 import org.bellwether.raft.Ballot;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Persist;

@@ -1,9 +1,9 @@
 package org.bellwether.node;
 
-import org.bellwether.store.NodeLimits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Outcome;
+import org.bellwether.store.NodeLimits;
 
 /// A script that keeps all other writes waiting on a leader, until it is closed.
 public final class EndlessScript implements AutoCloseable {

@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -17,8 +16,6 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.ClusterEvent;
-import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Command;
 import org.bellwether.api.Member;
@@ -32,6 +29,9 @@ import org.bellwether.node.membership.CaughtUpTimes;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.Position;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.ClusterEvent.Kind;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.NodeStatus;

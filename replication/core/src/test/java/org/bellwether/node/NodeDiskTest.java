@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -19,10 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.bellwether.api.Ack;
-import org.bellwether.store.Backup;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.ClusterEvent;
-import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
@@ -43,6 +39,10 @@ import org.bellwether.node.time.MachineUpgradeTest;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.StorageBehindException;
 import org.bellwether.storage.StorageException;
+import org.bellwether.store.Backup;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.ClusterEvent.Kind;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.testing.Await;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;

@@ -1,5 +1,9 @@
 package org.bellwether.node;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.List;
 import java.util.UUID;
 import org.bellwether.api.NodeId;
@@ -7,9 +11,6 @@ import org.bellwether.node.loop.BrokenInvariantException;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 class PeerVersionsTest {

@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import org.bellwether.store.NodeLimits;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,7 +19,6 @@ import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.Draft;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
@@ -28,6 +26,8 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.store.Draft;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -11,11 +11,11 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.node.time.MachineUpgradeTest;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.store.PatientCaller;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,6 +1,5 @@
 package org.bellwether.raft;
 
-import org.bellwether.fields.CaKeys;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
@@ -17,11 +16,12 @@ import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Placement;
 import org.bellwether.api.RespAddresses;
-import org.bellwether.store.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.fields.CaKeys;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.PlacementFields;
+import org.bellwether.store.ScriptRecord;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's ID and its nodes, as one entry of the log stores them. The first entry of every

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
 import java.util.List;
-import org.bellwether.api.LostEntriesException;
 import java.util.Objects;
+import org.bellwether.api.LostEntriesException;
 import org.junit.jupiter.api.Test;
 
 /// Raft §5.3: the leader replaces different entries of its followers, and sends lost ones again. That includes

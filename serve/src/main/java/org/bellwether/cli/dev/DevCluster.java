@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.bellwether.cli.dev.LeaderWatch.Sight;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.text.Shell;
 import org.bellwether.cli.terminal.TextTable;
+import org.bellwether.text.Shell;
 import org.jspecify.annotations.Nullable;
 
 /// A running development cluster. It starts the nodes, reports leaders and nodes that have ended, restarts and adds

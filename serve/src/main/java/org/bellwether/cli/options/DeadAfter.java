@@ -1,7 +1,7 @@
 package org.bellwether.cli.options;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.text.SavedText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

@@ -1,7 +1,5 @@
 package org.bellwether.cli.options;
 
-import org.bellwether.store.NodeLimits;
-import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
@@ -9,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.cli.terminal.Exit;
@@ -16,6 +15,7 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.frontend.security.Secrets;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.text.SavedText;
 
 /// Reads a password or a token: the first line of a file, by the rule of [SavedText].

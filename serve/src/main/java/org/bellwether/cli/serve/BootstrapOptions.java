@@ -1,11 +1,10 @@
 package org.bellwether.cli.serve;
 
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.RestorePoint;
@@ -17,6 +16,7 @@ import org.bellwether.server.Server;
 import org.bellwether.server.declared.Declaration;
 import org.bellwether.server.declared.DeclaredPasswords;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /// Options of `bell serve` for a start without an operator.

@@ -1,8 +1,5 @@
 package org.bellwether.cli.serve;
 
-import org.bellwether.frontend.security.DatabaseSet;
-import java.util.LinkedHashMap;
-import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
@@ -10,11 +7,13 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
@@ -27,6 +26,7 @@ import org.bellwether.cli.options.Voters;
 import org.bellwether.cli.serve.ConfigFile.FileSection;
 import org.bellwether.cli.terminal.ClosestName;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.frontend.security.DatabaseSet;
 import org.bellwether.frontend.security.PasswordHash;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;

@@ -1,7 +1,7 @@
 package org.bellwether.cli.serve;
 
-import org.bellwether.server.start.StartOptions;
 import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.start.StartOptions;
 
 /// The options with which a waiting node may create a cluster.
 ///

@@ -1,20 +1,20 @@
 package org.bellwether.cli.serve;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.bellwether.api.Address;
+import org.bellwether.checks.SelfCheck;
 import org.bellwether.cli.client.HostNames;
 import org.bellwether.cli.options.NodeUrl;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.frontend.security.Authority;
+import org.bellwether.server.Server;
 import org.bellwether.server.start.NodeCalls;
 import org.bellwether.server.start.PeerRequests;
 import org.bellwether.server.start.Proof;
 import org.jspecify.annotations.Nullable;
-import java.io.IOException;
-import java.util.List;
-import java.util.function.Supplier;
-import org.bellwether.checks.SelfCheck;
-import org.bellwether.cli.terminal.Failure;
-import org.bellwether.frontend.security.Authority;
-import org.bellwether.server.Server;
 
 /// Checks, while a node runs, the options and files that its next start would find.
 final class NextStart {

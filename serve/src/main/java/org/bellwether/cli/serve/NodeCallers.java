@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.bellwether.cli.client.Credentials;
 import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.OtherClusterFailure;
 import org.bellwether.cli.login.LocalNodes;
 import org.bellwether.cli.login.LoginOptions;
@@ -17,7 +18,6 @@ import org.bellwether.server.start.NodeCalls;
 import org.bellwether.server.start.Proof;
 import org.bellwether.server.start.StartOptions;
 import org.jspecify.annotations.Nullable;
-import org.bellwether.cli.client.NodeClient.Call;
 /// The HTTP clients of a starting node. Secrets are read only when a request needs them: a node that
 /// has joined needs no token, so its file may be gone.
 final class NodeCallers {

@@ -6,12 +6,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.cli.terminal.Exit;
-import org.slf4j.LoggerFactory;
 import org.bellwether.server.start.NodeCalls;
 import org.bellwether.server.start.PeerRequests;
 import org.bellwether.server.start.PeerState;
 import org.bellwether.server.start.Proof;
 import org.bellwether.server.start.StartDecision;
+import org.slf4j.LoggerFactory;
 
 /// Stops a node when a listed host that is none of its peers begins to serve another cluster. It asks
 /// each such host until that has joined this node's cluster.

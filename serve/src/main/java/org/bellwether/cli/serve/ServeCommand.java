@@ -1,12 +1,8 @@
 package org.bellwether.cli.serve;
 
-import org.bellwether.node.time.OlderReleaseException;
-import java.nio.file.Files;
-import org.bellwether.server.directory.DataDirectory;
-import org.bellwether.server.directory.SecondClusterException;
-import org.bellwether.server.start.NodeStart;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.security.Security;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -25,10 +21,14 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.memory.MemoryBudget;
+import org.bellwether.node.time.OlderReleaseException;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.HeapSizer;
 import org.bellwether.server.config.StartException;
+import org.bellwether.server.directory.DataDirectory;
 import org.bellwether.server.directory.DirectoryOwner;
+import org.bellwether.server.directory.SecondClusterException;
+import org.bellwether.server.start.NodeStart;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

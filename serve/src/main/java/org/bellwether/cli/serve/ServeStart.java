@@ -1,6 +1,5 @@
 package org.bellwether.cli.serve;
 
-import org.bellwether.api.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -11,7 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
+import org.bellwether.api.Command;
 import org.bellwether.api.Member;
+import org.bellwether.api.NodeId;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.cli.client.HostNames;
 import org.bellwether.cli.terminal.Exit;
@@ -22,9 +23,11 @@ import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.directory.AddressChange;
 import org.bellwether.server.directory.AtomicFile;
+import org.bellwether.server.directory.Bootstrap;
 import org.bellwether.server.directory.DirectoryCluster;
 import org.bellwether.server.directory.NodeDirectory;
 import org.bellwether.server.offline.BackupRestore;
+import org.bellwether.server.start.Answer;
 import org.bellwether.server.start.Directory;
 import org.bellwether.server.start.NodeCalls;
 import org.bellwether.server.start.PeerRequests;
@@ -32,14 +35,11 @@ import org.bellwether.server.start.Performer;
 import org.bellwether.server.start.Proof;
 import org.bellwether.server.start.StartDecision;
 import org.bellwether.server.start.StartOptions;
+import org.bellwether.server.start.StartOptions.Mode;
 import org.bellwether.server.start.StartStep;
 import org.bellwether.server.transport.Claim;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-import org.bellwether.server.directory.Bootstrap;
-import org.bellwether.server.start.Answer;
-import org.bellwether.api.Command;
-import org.bellwether.server.start.StartOptions.Mode;
 /// Performs the start of `bell serve`.
 final class ServeStart implements Performer<Server>, AutoCloseable {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);

@@ -1,15 +1,15 @@
 package org.bellwether.cli.serve;
 
-import org.bellwether.server.start.Directory;
-import org.bellwether.api.ClusterId;
-import java.util.function.Predicate;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Predicate;
+import org.bellwether.api.ClusterId;
 import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.Settings;
 import org.bellwether.cli.options.DropInOption;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
+import org.bellwether.server.start.Directory;
 import org.jspecify.annotations.Nullable;
 
 /// The steps that another command adds to the start of `bell serve`, on the starting thread.

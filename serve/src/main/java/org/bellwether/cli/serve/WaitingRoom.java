@@ -15,21 +15,21 @@ import org.bellwether.api.NodeId;
 import org.bellwether.cli.client.HostNames;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.node.bootstrap.BootstrapAttempt;
+import org.bellwether.node.bootstrap.BootstrapAttempt.AskNode;
+import org.bellwether.node.bootstrap.BootstrapAttempt.CheckBackups;
+import org.bellwether.node.bootstrap.BootstrapAttempt.CreateCluster;
+import org.bellwether.node.bootstrap.BootstrapAttempt.ReserveNode;
+import org.bellwether.node.bootstrap.BootstrapAttempt.RetryLater;
 import org.bellwether.node.bootstrap.BootstrapParticipant;
 import org.bellwether.server.WaitingNode;
 import org.bellwether.server.config.StartException;
+import org.bellwether.server.directory.Bootstrap;
 import org.bellwether.server.directory.DirectoryCluster;
 import org.bellwether.server.directory.JoinFiles;
+import org.bellwether.server.start.Answer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.bellwether.node.bootstrap.BootstrapAttempt.RetryLater;
-import org.bellwether.node.bootstrap.BootstrapAttempt.CreateCluster;
-import org.bellwether.node.bootstrap.BootstrapAttempt.ReserveNode;
-import org.bellwether.node.bootstrap.BootstrapAttempt.CheckBackups;
-import org.bellwether.node.bootstrap.BootstrapAttempt.AskNode;
-import org.bellwether.server.directory.Bootstrap;
-import org.bellwether.server.start.Answer;
 /// A node that waits for the other listed nodes. It answers their questions and `bell init`, and makes
 /// the attempts of `--bootstrap` if it is the first listed node, or the one with data.
 final class WaitingRoom implements AutoCloseable {

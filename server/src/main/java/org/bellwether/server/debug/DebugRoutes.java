@@ -1,6 +1,5 @@
 package org.bellwether.server.debug;
 
-import org.bellwether.store.StoreCatalog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
@@ -16,6 +15,7 @@ import org.bellwether.http.exchange.JsonObject;
 import org.bellwether.http.exchange.Parameters;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
+import org.bellwether.store.StoreCatalog;
 
 /// Serves `/v1/debug` and `/v1/debug/profile`, which need neither a leader nor the data directory.
 ///

@@ -16,7 +16,6 @@ import java.util.function.Supplier;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
@@ -32,6 +31,7 @@ import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.SettingsChange;
 import org.bellwether.frontend.security.UserStore;
 import org.bellwether.frontend.tls.InitialSecurity;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a cluster match a [Declaration], by the requests that an administrator would send.

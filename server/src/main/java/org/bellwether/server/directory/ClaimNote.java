@@ -1,12 +1,13 @@
 package org.bellwether.server.directory;
 
-import java.time.Duration;
-import org.bellwether.api.Address;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.bellwether.api.Address;
 import org.bellwether.disk.Directories;
 import org.bellwether.server.transport.Claim;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package org.bellwether.server.directory;
 
-import org.bellwether.api.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import org.bellwether.api.ClusterId;
+import org.bellwether.api.NodeId;
 import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.log.CorruptLogException;
 import org.bellwether.log.Identity;

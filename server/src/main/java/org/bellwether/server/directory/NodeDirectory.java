@@ -1,6 +1,5 @@
 package org.bellwether.server.directory;
 
-import org.bellwether.store.NodeLimits;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -34,6 +33,7 @@ import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.transport.DuplicateProbe;
 import org.bellwether.storage.Storage;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

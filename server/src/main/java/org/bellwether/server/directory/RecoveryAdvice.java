@@ -1,17 +1,17 @@
 package org.bellwether.server.directory;
 
-import org.bellwether.api.ClusterId;
-import org.bellwether.server.transport.Claim;
-import org.bellwether.text.Shell;
 import java.nio.file.Path;
 import org.bellwether.api.Address;
+import org.bellwether.api.ClusterId;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.LostEntriesException;
 import org.bellwether.api.RemovedException;
 import org.bellwether.log.CorruptLogException;
-import org.bellwether.storage.StorageCongestedException;
+import org.bellwether.server.transport.Claim;
 import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.StorageCongestedException;
 import org.bellwether.storage.StorageException;
+import org.bellwether.text.Shell;
 import org.jspecify.annotations.Nullable;
 
 /// Tells the operator what to do about a broken data directory. Any directory may be the last copy of the

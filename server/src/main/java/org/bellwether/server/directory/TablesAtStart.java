@@ -1,8 +1,7 @@
 package org.bellwether.server.directory;
 
-import java.nio.file.Files;
-import org.bellwether.storage.DropMark;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
@@ -14,8 +13,9 @@ import org.bellwether.node.log.MismatchedTablesException;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.DropMark;
+import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.TableCorruption;
 import org.bellwether.storage.TableCorruption.Severity;

@@ -1,6 +1,5 @@
 package org.bellwether.server.metrics;
 
-import org.bellwether.frontend.security.Access;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -35,6 +34,7 @@ import java.util.function.Supplier;
 import org.bellwether.checks.SelfCheck;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.RefusedWrites;
+import org.bellwether.frontend.security.Access;
 import org.bellwether.node.Node;
 import org.bellwether.resp.statistics.ClientStatistics;
 import org.bellwether.storage.rocksdb.RocksStatistics;

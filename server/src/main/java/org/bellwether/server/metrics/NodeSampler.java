@@ -1,9 +1,5 @@
 package org.bellwether.server.metrics;
 
-import org.bellwether.store.ImportedRange;
-import org.bellwether.frontend.connections.PortUsers;
-import org.bellwether.frontend.security.Permission;
-import org.bellwether.frontend.security.Access;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -14,13 +10,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Peer;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
@@ -30,9 +24,12 @@ import org.bellwether.checks.NodeIntegrity;
 import org.bellwether.checks.SelfCheck;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.DurationHistogram;
+import org.bellwether.frontend.connections.PortUsers;
 import org.bellwether.frontend.connections.RefusedWrites;
 import org.bellwether.frontend.connections.RequestStatistics.Ending;
 import org.bellwether.frontend.connections.RequestStatistics.Operation;
+import org.bellwether.frontend.security.Access;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.jobs.PopTracker;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryUse;
@@ -40,6 +37,9 @@ import org.bellwether.node.HistoryFigures;
 import org.bellwether.node.Node;
 import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.resp.statistics.ClientStatistics;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.ImportedRange;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the figures of a node on its event loop.

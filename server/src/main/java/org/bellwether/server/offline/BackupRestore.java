@@ -1,6 +1,5 @@
 package org.bellwether.server.offline;
 
-import org.bellwether.store.ImportedRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +35,7 @@ import org.bellwether.server.directory.Tables;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageException;
+import org.bellwether.store.ImportedRange;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
 

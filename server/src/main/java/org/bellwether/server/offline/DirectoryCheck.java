@@ -1,6 +1,5 @@
 package org.bellwether.server.offline;
 
-import org.bellwether.storage.DropMark;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,8 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.disk.Disk;
 import org.bellwether.disk.DirectoryDisk;
+import org.bellwether.disk.Disk;
 import org.bellwether.log.CorruptLogException;
 import org.bellwether.log.LogCheck;
 import org.bellwether.log.ReadableLog;
@@ -21,6 +20,7 @@ import org.bellwether.server.directory.JoinFiles;
 import org.bellwether.server.directory.Tables;
 import org.bellwether.server.directory.TablesOwner;
 import org.bellwether.server.directory.WrongTablesDirectory;
+import org.bellwether.storage.DropMark;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.TableFormat;
 import org.bellwether.storage.rocksdb.Inspection;

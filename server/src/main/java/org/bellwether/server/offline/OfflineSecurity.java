@@ -1,6 +1,5 @@
 package org.bellwether.server.offline;
 
-import org.bellwether.frontend.tls.Certificates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -9,6 +8,7 @@ import org.bellwether.api.SecurityRecord;
 import org.bellwether.frontend.security.AuditFiles;
 import org.bellwether.frontend.security.AuditRecord;
 import org.bellwether.frontend.security.SecuritySettings;
+import org.bellwether.frontend.tls.Certificates;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

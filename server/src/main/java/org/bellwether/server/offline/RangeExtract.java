@@ -1,6 +1,5 @@
 package org.bellwether.server.offline;
 
-import org.bellwether.redis.dump.RdbOmission;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,6 +13,7 @@ import org.bellwether.disk.Directories;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.redis.dump.RdbFileWriter;
 import org.bellwether.redis.dump.RdbFormat;
+import org.bellwether.redis.dump.RdbOmission;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.directory.Tables;

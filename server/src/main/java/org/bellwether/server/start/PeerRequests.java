@@ -1,6 +1,7 @@
 package org.bellwether.server.start;
 
-import org.bellwether.request.RulesVersion;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -17,7 +18,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Result;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.frontend.json.JsonValues;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.server.start.NodeCalls.Unanswered;
 /// The requests of a starting node, and how their answers are read.
 public final class PeerRequests {

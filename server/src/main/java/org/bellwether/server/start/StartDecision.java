@@ -13,13 +13,13 @@ import org.bellwether.raft.Lineage;
 import org.bellwether.server.directory.ClaimNote;
 import org.bellwether.server.directory.DirectoryCluster;
 import org.bellwether.server.directory.RecoveryAdvice;
+import org.bellwether.server.start.Directory.Listing;
+import org.bellwether.server.start.StartOptions.Mode;
+import org.bellwether.server.start.StartOptions.Place;
+import org.bellwether.server.start.StartStep.OldData;
+import org.bellwether.server.start.StartStep.Refuse.Cause;
 import org.bellwether.server.transport.Claim;
 import org.jspecify.annotations.Nullable;
-import org.bellwether.server.start.StartStep.Refuse.Cause;
-import org.bellwether.server.start.Directory.Listing;
-import org.bellwether.server.start.StartStep.OldData;
-import org.bellwether.server.start.StartOptions.Place;
-import org.bellwether.server.start.StartOptions.Mode;
 /// The rules of a node's start. They have no state and no side effects, so the simulation runs them.
 ///
 /// * A node creates a cluster only if no member dials it, or if all listed nodes are empty.

@@ -1,6 +1,5 @@
 package org.bellwether.server.transport;
 
-import org.bellwether.frontend.connections.FatalErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
+import org.bellwether.frontend.connections.FatalErrors;
 import org.bellwether.transport.BadFrameException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,11 @@
 package org.bellwether.server.transport;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.util.regex.Pattern;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 /// The message of a member to a process that has the address of another member, but is not of its cluster.
 ///

@@ -1,11 +1,11 @@
 package org.bellwether.server.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 import java.util.function.Consumer;
-import io.netty.buffer.ByteBufUtil;
 /// Reads a connection to the peer port if it brings a [Claim], and leaves any other to the handlers
 /// behind it.
 final class ClaimReader extends ByteToMessageDecoder {

@@ -1,8 +1,5 @@
 package org.bellwether.server.transport;
 
-import java.net.SocketAddress;
-import org.bellwether.frontend.connections.FatalErrors;
-import org.bellwether.raft.Lineage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -10,10 +7,13 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.bellwether.api.ClusterId;
+import org.bellwether.frontend.connections.FatalErrors;
+import org.bellwether.raft.Lineage;
 import org.bellwether.transport.BadFrameException;
 import org.jspecify.annotations.Nullable;
 

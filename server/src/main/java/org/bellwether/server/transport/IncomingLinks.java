@@ -1,7 +1,5 @@
 package org.bellwether.server.transport;
 
-import org.bellwether.frontend.connections.FatalErrors;
-import org.bellwether.raft.Lineage;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -19,7 +17,9 @@ import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
+import org.bellwether.frontend.connections.FatalErrors;
 import org.bellwether.frontend.tls.TlsContexts.LinkFit;
+import org.bellwether.raft.Lineage;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 

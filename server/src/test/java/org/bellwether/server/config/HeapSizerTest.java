@@ -1,7 +1,8 @@
 package org.bellwether.server.config;
 
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
 
 class HeapSizerTest {
     private static final HeapSizer.FreeShare QUIET = new HeapSizer.FreeShare(20, 60);

@@ -1,6 +1,5 @@
 package org.bellwether.server.metrics;
 
-import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.node.queues.QueueFigures;
 import org.bellwether.node.queues.QueueFigures.Protection;

@@ -11,10 +11,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.store.KeyStatistics;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.ProgramRunner;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -29,6 +27,8 @@ import org.bellwether.machine.Payload;
 import org.bellwether.machine.range.RangePage;
 import org.bellwether.machine.views.StoredKey;
 import org.bellwether.storage.Stamp;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.store.ProgramRunner;
 
 /// Performs the requests of the [CoordinationScenario] on a leader, and records the log and the
 /// answers.

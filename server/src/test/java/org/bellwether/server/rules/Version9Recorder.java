@@ -1,7 +1,7 @@
 package org.bellwether.server.rules;
 
-import java.util.EnumSet;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

@@ -1,11 +1,15 @@
 package org.bellwether.server.start;
 
-import java.util.stream.Stream;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
@@ -19,18 +23,15 @@ import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.directory.AddressChange;
 import org.bellwether.server.directory.CorruptDirectory;
 import org.bellwether.server.directory.DirectoryCluster;
+import org.bellwether.server.start.Directory.Listing;
+import org.bellwether.server.start.StartOptions.Mode;
+import org.bellwether.server.start.StartOptions.Place;
 import org.bellwether.server.transport.Claim;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.bellwether.server.start.Directory.Listing;
-import org.bellwether.server.start.StartOptions.Place;
-import org.bellwether.server.start.StartOptions.Mode;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
+import org.junit.jupiter.params.provider.CsvSource;
 /// Follows the decisions of a start, for each kind of directory, spelling and surroundings.
 class StartDecisionTest {
     private static final ClusterId OWN = new ClusterId(new UUID(1L << 16, 1));

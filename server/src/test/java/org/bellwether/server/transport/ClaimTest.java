@@ -1,5 +1,9 @@
 package org.bellwether.server.transport;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
 import java.io.IOException;
 import java.net.Socket;
 import java.util.Arrays;
@@ -10,9 +14,6 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.transport.Ports;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 class ClaimTest {
     private static final Claim CLAIM = new Claim(new ClusterId(new UUID(1, 2)), "n1",

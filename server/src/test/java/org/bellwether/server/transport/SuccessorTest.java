@@ -1,6 +1,5 @@
 package org.bellwether.server.transport;
 
-import org.bellwether.raft.Lineage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +14,7 @@ import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.tls.Certificates;
+import org.bellwether.raft.Lineage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 

@@ -7,7 +7,6 @@ import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
@@ -17,6 +16,7 @@ import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.FaultCounts;
 import org.bellwether.simulation.world.World;
+import org.bellwether.store.KeyValueStore;
 
 /// Fills a cache beside the keys of the other clients, so that the leader evicts through all faults.
 /// Eviction is confined to the cache's prefix. The histories of the other keys would show the loss of

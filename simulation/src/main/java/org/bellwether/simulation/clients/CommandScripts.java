@@ -5,9 +5,7 @@ import java.util.Arrays;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
-import org.bellwether.store.Draft;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -15,6 +13,8 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.store.Draft;
+import org.bellwether.store.ProgramRunner;
 
 /// Scripts that do what one command does: they read its key, check the condition themselves, and
 /// write without a condition. So a script that sees an old state makes the history of its key not

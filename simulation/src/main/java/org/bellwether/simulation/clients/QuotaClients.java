@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
@@ -31,7 +32,6 @@ import org.bellwether.store.ImportedRange;
 import org.bellwether.store.KeySelection;
 import org.bellwether.store.KeyStatistics;
 import org.bellwether.store.KeyValueStore;
-import org.bellwether.api.Command;
 /// Teams that fill, rename, trim, flush and swap their keys under changing quotas, while an import
 /// locks the keys of one now and then. Each node's sizes must equal a recount of its tables.
 public final class QuotaClients {

@@ -19,7 +19,6 @@ import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.Item;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyRange;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
@@ -33,6 +32,7 @@ import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.FaultCounts;
 import org.bellwether.simulation.world.World;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// Writes with transactions, repeats each write with its ID until it is answered, and reads ranges and

@@ -1,12 +1,12 @@
 package org.bellwether.simulation.cluster;
 
+import java.util.List;
 import org.bellwether.machine.Payload;
+import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.storage.Stamp;
-import org.bellwether.raft.Entry;
-import java.util.List;
 
 /// The cluster version with which a run begins, and the newest versions that its binaries know.
 ///

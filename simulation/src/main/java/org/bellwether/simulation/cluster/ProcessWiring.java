@@ -1,11 +1,11 @@
 package org.bellwether.simulation.cluster;
 
-import org.bellwether.store.RedisStore;
-import org.bellwether.store.ProgramRunner;
 import org.bellwether.log.LogStore;
 import org.bellwether.node.ReplaceableParts;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.storage.Storage;
+import org.bellwether.store.ProgramRunner;
+import org.bellwether.store.RedisStore;
 
 /// Supplies the parts of a [SimulatedProcess] in which a test may plant a bug. Nodes are counted
 /// from 0.

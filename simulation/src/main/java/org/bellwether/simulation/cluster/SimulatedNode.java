@@ -1,7 +1,5 @@
 package org.bellwether.simulation.cluster;
 
-import org.bellwether.storage.View;
-import org.bellwether.storage.DropMark;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,10 +40,12 @@ import org.bellwether.simulation.world.SimulatedDisk;
 import org.bellwether.simulation.world.SimulatedLoop;
 import org.bellwether.simulation.world.TableDecay;
 import org.bellwether.simulation.world.World;
-import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.DropMark;
+import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.TableCorruption;
+import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /// A machine with disks and a clock, on which one [SimulatedProcess] after the other starts and ends.

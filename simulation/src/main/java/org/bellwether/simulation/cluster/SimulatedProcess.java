@@ -1,8 +1,6 @@
 package org.bellwether.simulation.cluster;
 
 import java.util.function.Consumer;
-import org.bellwether.store.ClusterEvent;
-import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
@@ -28,6 +26,8 @@ import org.bellwether.simulation.world.SimulatedLoop;
 import org.bellwether.simulation.world.SlowStorage;
 import org.bellwether.simulation.world.TableDecay;
 import org.bellwether.storage.MemoryStorage;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.jspecify.annotations.Nullable;
 
 /// One process of a [SimulatedNode], from its start to its end: the real code of a node, on

@@ -5,15 +5,15 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.Consumer;
-import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Result;
 import org.bellwether.api.Sequence;
-import org.bellwether.store.WriteCaller;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.FaultCounts;
 import org.bellwether.simulation.world.World;
+import org.bellwether.store.PatientCaller;
+import org.bellwether.store.RedisStore;
+import org.bellwether.store.WriteCaller;
 import org.jspecify.annotations.Nullable;
 
 /// Stands between the Redis front end and its store, and makes the leader do what only large values

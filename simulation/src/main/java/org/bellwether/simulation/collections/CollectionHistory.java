@@ -1,6 +1,5 @@
 package org.bellwether.simulation.collections;
 
-import org.bellwether.api.Refusal.OverLimit.Subject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.simulation.collections.CollectionModel.Contents;
 import org.bellwether.simulation.collections.CollectionModel.Transition;

@@ -3,14 +3,14 @@ package org.bellwether.simulation.collections;
 import java.time.Duration;
 import java.util.Locale;
 import org.bellwether.api.Amendment;
-import org.bellwether.store.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Read;
-import org.bellwether.api.StoreCall;
 import org.bellwether.api.Step;
+import org.bellwether.api.StoreCall;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.store.WaitingCall;
 
 /// Four keys that hold collections of one type: two names, each in two databases. Requests move
 /// elements and whole collections between them, so they have one history together. A *place* from 0

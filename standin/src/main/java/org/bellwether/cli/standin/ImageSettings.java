@@ -1,8 +1,5 @@
 package org.bellwether.cli.standin;
 
-import org.bellwether.cli.options.EnvironmentVariables;
-import org.bellwether.cli.options.PasswordFile;
-import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.nio.file.Files;
@@ -12,9 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
+import org.bellwether.cli.options.EnvironmentVariables;
 import org.bellwether.cli.options.ImageVolumes;
+import org.bellwether.cli.options.PasswordFile;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.jspecify.annotations.Nullable;

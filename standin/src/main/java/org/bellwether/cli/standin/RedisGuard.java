@@ -1,6 +1,5 @@
 package org.bellwether.cli.standin;
 
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -11,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.bellwether.disk.Directories;
 import org.bellwether.server.directory.AtomicFile;
+import org.jspecify.annotations.Nullable;
 
 /// Small files that make Redis exit with advice, where it would otherwise start empty on a node's
 /// volume. They hold no data, so the node treats them as absent.

@@ -1,8 +1,5 @@
 package org.bellwether.cli.standin;
 
-import org.bellwether.store.NodeLimits;
-import org.bellwether.text.SavedText;
-import org.bellwether.resp.config.SaveRule;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +22,9 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.resp.commands.AllCommands;
 import org.bellwether.resp.config.NetworkReach;
 import org.bellwether.resp.config.RedisConf;
+import org.bellwether.resp.config.SaveRule;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
 
 /// The options of `redis-server`, translated for a node. The last value of an option wins.

@@ -1,10 +1,5 @@
 package org.bellwether.cli.standin;
 
-import org.jspecify.annotations.Nullable;
-import org.bellwether.api.ClusterId;
-import java.util.function.Predicate;
-import java.util.concurrent.CancellationException;
-import java.util.List;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
@@ -12,7 +7,11 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.bellwether.api.ClusterId;
 import org.bellwether.archive.exporting.DumpFile;
 import org.bellwether.archive.exporting.SaveMark;
 import org.bellwether.cli.options.ImageVolumes;
@@ -20,6 +19,7 @@ import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.disk.Directories;
 import org.bellwether.redis.dump.RdbFileWriter;
 import org.bellwether.redis.dump.RdbFormat;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// Replaces Redis's RDB file with the node's data.

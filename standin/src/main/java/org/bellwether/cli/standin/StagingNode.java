@@ -1,6 +1,5 @@
 package org.bellwether.cli.standin;
 
-import org.bellwether.server.directory.NodeDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,6 +26,7 @@ import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.directory.AccessFiles;
+import org.bellwether.server.directory.NodeDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

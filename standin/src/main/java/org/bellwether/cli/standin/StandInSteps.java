@@ -1,13 +1,11 @@
 package org.bellwether.cli.standin;
 
-import org.bellwether.server.start.Directory;
-import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.api.ClusterId;
-import java.util.function.Predicate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.bellwether.api.ClusterId;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.Member;
@@ -19,12 +17,14 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.cli.options.DropInOption;
 import org.bellwether.cli.serve.SoleMember;
 import org.bellwether.cli.serve.StartSteps;
+import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.resp.config.NetworkReach;
 import org.bellwether.resp.config.RedisConf;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.start.Directory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 

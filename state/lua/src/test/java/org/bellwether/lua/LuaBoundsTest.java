@@ -1,7 +1,6 @@
 package org.bellwether.lua;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import java.util.stream.Collectors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 import org.bellwether.lua.value.LuaLimitException;
 import org.bellwether.lua.value.LuaLimits;
 import org.junit.jupiter.api.Test;

@@ -7,14 +7,12 @@ import java.util.function.Supplier;
 import org.bellwether.api.Adopt;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.store.Draft;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
@@ -40,6 +38,8 @@ import org.bellwether.machine.tree.Work;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.request.RequestPart;
 import org.bellwether.storage.StorageException;
+import org.bellwether.store.Draft;
+import org.bellwether.store.ProgramRunner;
 import org.jspecify.annotations.Nullable;
 
 /// One write while the leader executes it: a command, a transaction or a script. If any part

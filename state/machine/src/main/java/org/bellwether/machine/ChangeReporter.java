@@ -3,10 +3,10 @@ package org.bellwether.machine;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.api.ChangeFeed;
-import org.bellwether.store.Messages;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.Interest;
+import org.bellwether.store.Messages;
 import org.jspecify.annotations.Nullable;
 
 /// Reports the changes and messages of committed entries, those of a large one in slices.

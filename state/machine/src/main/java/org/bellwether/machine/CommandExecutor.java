@@ -1,18 +1,14 @@
 package org.bellwether.machine;
 
-import java.util.Objects;
-import org.bellwether.api.Settings;
-import org.bellwether.store.ImportedRange;
-import org.bellwether.store.Quota;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
-import org.bellwether.store.HistoryState;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.Limits;
@@ -23,6 +19,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.Upload;
@@ -46,6 +43,9 @@ import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.views.StoredKey;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowReader;
+import org.bellwether.store.HistoryState;
+import org.bellwether.store.ImportedRange;
+import org.bellwether.store.Quota;
 import org.jspecify.annotations.Nullable;
 
 /// Executes single commands on the rows of one entry. Each sees the changes of the previous ones.

@@ -1,12 +1,9 @@
 package org.bellwether.machine;
 
-import org.bellwether.store.NodeLimits;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.store.Draft;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -15,6 +12,9 @@ import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.storage.StorageException;
+import org.bellwether.store.Draft;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.ProgramRunner;
 import org.jspecify.annotations.Nullable;
 
 /// Runs read-only scripts and tries out commands on the event loop, without changing the tables.

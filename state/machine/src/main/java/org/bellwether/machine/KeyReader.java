@@ -1,10 +1,9 @@
 package org.bellwether.machine;
 
-import org.bellwether.machine.tree.Block;
-import java.util.function.ToLongFunction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
@@ -23,6 +22,7 @@ import org.bellwether.machine.keyspace.SplitStrings;
 import org.bellwether.machine.rows.CollectionRow;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.rows.ValueType;
+import org.bellwether.machine.tree.Block;
 import org.jspecify.annotations.Nullable;
 
 /// Answers reads from one state of the keys.

@@ -1,6 +1,5 @@
 package org.bellwether.machine;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +20,7 @@ import org.bellwether.machine.mutation.KeyMutator;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.tree.Work;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a [LeaseEdit] on the leader. The time is no matter of the tables: the node counts it.

@@ -1,11 +1,8 @@
 package org.bellwether.machine;
 
-import org.bellwether.api.Expiry;
-import org.bellwether.api.StoreRequest;
-import org.bellwether.request.RulesVersion;
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import org.bellwether.api.Command;
+import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
@@ -14,8 +11,11 @@ import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
+import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.StagedBlocks;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the commands that a log of version 4 can contain. In a transaction, a limit refuses

@@ -1,18 +1,14 @@
 package org.bellwether.machine;
 
-import java.util.function.Function;
-import org.bellwether.store.ProgramRunner;
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
-import org.bellwether.store.KeyStatistics;
 import org.bellwether.api.Limits;
-import org.bellwether.store.Messages;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
@@ -48,6 +44,10 @@ import org.bellwether.storage.RowReader;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.View;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.store.Messages;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.ProgramRunner;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine. The same entries in the same order lead to the same state and the same outcomes, on every node

@@ -1,27 +1,23 @@
 package org.bellwether.machine;
 
 import java.util.Collections;
-import java.util.Map;
-import java.util.function.ToLongFunction;
-import org.bellwether.machine.keyspace.Catalog;
-import org.bellwether.store.KeySelection;
-import org.bellwether.store.Quota;
-import org.bellwether.store.NodeLimits;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.machine.call.CallRunner;
+import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.OutcomeRows;
@@ -43,10 +39,14 @@ import org.bellwether.machine.views.StoredKey;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
-import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
+import org.bellwether.store.KeySelection;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.ProgramRunner;
+import org.bellwether.store.Quota;
 import org.jspecify.annotations.Nullable;
 
 /// The entry that the leader is making: it executes writes on the [Layers], one after the other, and

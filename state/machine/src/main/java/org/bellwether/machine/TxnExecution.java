@@ -1,6 +1,5 @@
 package org.bellwether.machine;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -29,6 +28,7 @@ import org.bellwether.machine.scope.RefusalException;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.View;
+import org.bellwether.store.NodeLimits;
 
 /// Executes one [Txn] on the leader. A failure leaves changes behind, which the caller takes back.
 final class TxnExecution {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
-import org.bellwether.storage.CorruptStorageException;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what happens when the leader's own work meets corrupt rows. Usually the node stops, and

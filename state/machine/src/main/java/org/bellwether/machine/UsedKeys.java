@@ -3,10 +3,10 @@ package org.bellwether.machine;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.KeyStatistics;
 import org.bellwether.api.Read;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.request.RequestDescription;
+import org.bellwether.store.KeyStatistics;
 import org.jspecify.annotations.Nullable;
 
 /// Reports the keys of requests to their observers. Without observers it costs nothing.

@@ -1,7 +1,5 @@
 package org.bellwether.machine;
 
-import org.bellwether.store.NodeLimits;
-import org.bellwether.storage.MemoryStorage;
 import static org.bellwether.redis.Calls.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -23,7 +21,9 @@ import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.store.NodeLimits;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;

@@ -1,19 +1,19 @@
 package org.bellwether.machine;
 
-import org.bellwether.store.NodeLimits;
-import java.util.Map;
-import org.bellwether.api.Setting;
-import org.bellwether.api.SettingsEdit;
-import org.junit.jupiter.api.BeforeEach;
-import org.bellwether.redis.Calls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.machine.scope.Take;
+import org.bellwether.redis.Calls;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.store.NodeLimits;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,6 +1,5 @@
 package org.bellwether.machine;
 
-import org.bellwether.store.NodeLimits;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -24,6 +23,7 @@ import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.redis.Calls;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.store.NodeLimits;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

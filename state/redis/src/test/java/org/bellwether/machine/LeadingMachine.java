@@ -1,21 +1,19 @@
 package org.bellwether.machine;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.request.RulesVersion;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import java.util.function.Consumer;
-import org.bellwether.api.Limits;
 import org.bellwether.machine.DirectHost;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
@@ -24,8 +22,10 @@ import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.WriteLimits;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
+import org.bellwether.store.ProgramRunner;
 
 /// A state machine that executes writes as a leader does, or applies those of another one.
 public final class LeadingMachine {

@@ -8,7 +8,6 @@ import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
-import org.bellwether.store.Draft;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NodeId;
@@ -24,6 +23,7 @@ import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.store.Draft;
 
 /// A leader with redelivery for the keys that begin with `q`, which plays lines of commands.
 final class QueueMachine {

@@ -1,6 +1,5 @@
 package org.bellwether.machine;
 
-import org.bellwether.redis.Calls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +13,7 @@ import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
+import org.bellwether.redis.Calls;
 import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

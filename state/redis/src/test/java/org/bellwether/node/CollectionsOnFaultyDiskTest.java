@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import org.bellwether.machine.LeadingMachine;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.bellwether.redis.Calls.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -22,10 +21,11 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
-import org.bellwether.store.WaitingCall;
+import org.bellwether.machine.LeadingMachine;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

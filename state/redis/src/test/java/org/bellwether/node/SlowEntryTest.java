@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import org.bellwether.api.Step;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -29,6 +28,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.api.Step;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;

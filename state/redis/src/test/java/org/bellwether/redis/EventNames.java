@@ -1,11 +1,11 @@
 package org.bellwether.redis;
 
 import java.util.ArrayList;
+import java.util.List;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyChange;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Revision;
-import java.util.List;
 
 /// Collects the names of the events of keys.
 public final class EventNames implements ChangeFeed.Follower {

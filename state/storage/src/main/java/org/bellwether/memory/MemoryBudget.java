@@ -1,9 +1,9 @@
 package org.bellwether.memory;
 
-import org.bellwether.store.NodeLimits;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.bellwether.api.Limits;
+import org.bellwether.store.NodeLimits;
 
 /// Divides the memory of a node (ADR 33): between the heap, RocksDB and the JVM, and then among the
 /// uses of the heap. Each use has a ceiling here. The ceilings add up to more than the heap, because

@@ -1,7 +1,7 @@
 package org.bellwether.storage;
 
-import java.lang.invoke.VarHandle;
 import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /// A fast hash of a key, for tables in memory. With a random seed, clients cannot choose keys with the same hash.

@@ -1,6 +1,5 @@
 package org.bellwether.disk;
 
-import org.bellwether.disk.Disk.DiskFile;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
@@ -8,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.bellwether.disk.Disk.DiskFile;
 
 /// Files on the heap, so that a sync takes no time. Any thread may use them.
 public final class HeapDisk implements Disk {

@@ -1,5 +1,12 @@
 package org.bellwether.cli.serve;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.NodeId;
@@ -21,6 +29,8 @@ import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.StartException;
+import org.bellwether.server.directory.Bootstrap;
+import org.bellwether.server.directory.Bootstrap.Founder;
 import org.bellwether.server.directory.ClaimNote;
 import org.bellwether.server.directory.DataDirectory;
 import org.bellwether.server.directory.JoinFiles;
@@ -38,15 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.bellwether.server.directory.Bootstrap;
-import org.bellwether.api.Command;
-import org.bellwether.server.directory.Bootstrap.Founder;
 /// Starts a node of a running cluster, after it has lost its disk or its log, or was removed.
 @Tag("integration")
 class ReturningNodesTest {

@@ -1,5 +1,7 @@
 package org.bellwether.cli.serve;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -8,10 +10,9 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.StartException;
+import org.bellwether.server.directory.Bootstrap.Founder;
 import org.bellwether.server.start.NodeStart;
 import org.slf4j.LoggerFactory;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import org.bellwether.server.directory.Bootstrap.Founder;
 /// Starts nodes as `bell serve` does, but in the process of the test.
 final class Starts implements AutoCloseable {
     private final List<Server> started = new ArrayList<>();

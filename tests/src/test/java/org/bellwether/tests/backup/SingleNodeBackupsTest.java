@@ -1,6 +1,5 @@
 package org.bellwether.tests.backup;
 
-import org.bellwether.server.offline.ClusterRecovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.nio.file.Files;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.server.offline.ClusterRecovery;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

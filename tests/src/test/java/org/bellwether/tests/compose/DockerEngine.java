@@ -1,8 +1,9 @@
 package org.bellwether.tests.compose;
 
-import java.nio.file.Files;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.tests.harness.BashRunner;

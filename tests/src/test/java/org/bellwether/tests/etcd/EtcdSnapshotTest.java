@@ -1,6 +1,5 @@
 package org.bellwether.tests.etcd;
 
-import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Terminal;
 import org.junit.jupiter.api.Tag;

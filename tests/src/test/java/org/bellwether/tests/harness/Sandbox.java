@@ -1,12 +1,13 @@
 package org.bellwether.tests.harness;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import java.lang.ProcessBuilder.Redirect;
 /// A running script of `src/test/containers`. Closing it ends all that it has started, and deletes
 /// its directory.
 public record Sandbox(Path dir, Process process) implements AutoCloseable {

@@ -1,6 +1,5 @@
 package org.bellwether.tests.healing;
 
-import org.bellwether.disk.OnDisk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -13,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-
+import org.bellwether.disk.OnDisk;
 import org.bellwether.tests.healing.Volume.Shortage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

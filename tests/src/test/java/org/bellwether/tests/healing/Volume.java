@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-
 import org.bellwether.tests.harness.BellProcess;
 
 /// An ext4 file system in an image, which another program fills. Mounting it needs root.

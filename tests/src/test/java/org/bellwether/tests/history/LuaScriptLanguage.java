@@ -1,6 +1,5 @@
 package org.bellwether.tests.history;
 
-import org.bellwether.store.RedisStore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.security.MessageDigest;
@@ -13,8 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.Draft;
-import org.bellwether.store.ProgramRunner;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.frontend.security.ClusterSecurity;
@@ -24,6 +21,9 @@ import org.bellwether.simulation.clients.ScriptLanguage.ScriptEnd;
 import org.bellwether.simulation.clients.ScriptLanguage.SingleKeyScript;
 import org.bellwether.simulation.history.Operation;
 import org.bellwether.simulation.history.Operation.Kind;
+import org.bellwether.store.Draft;
+import org.bellwether.store.ProgramRunner;
+import org.bellwether.store.RedisStore;
 
 /// Gives simulated nodes the script runner of the server, and their clients the [KeyScripts]. `docs/formats.md` has the encoding
 /// of code and output.

@@ -1,7 +1,5 @@
 package org.bellwether.tests.moving;
 
-import org.bellwether.tests.harness.BellProcess;
-import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +28,7 @@ import org.bellwether.redis.rdb.RdbWriter;
 import org.bellwether.redis.toolkit.Words;
 import org.bellwether.server.config.StartException;
 import org.bellwether.testing.Await;
+import org.bellwether.tests.harness.BellProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;

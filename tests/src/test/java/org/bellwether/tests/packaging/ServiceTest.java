@@ -1,10 +1,15 @@
 package org.bellwether.tests.packaging;
 
+import static org.bellwether.tests.harness.BashRunner.assertContains;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.bellwether.tests.harness.BashRunner;
 import org.bellwether.tests.harness.Terminal;
@@ -14,10 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import java.util.regex.MatchResult;
-import static org.bellwether.tests.harness.BashRunner.assertContains;
 /// Installs the Debian package on machines with systemd, as the manual says.
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)

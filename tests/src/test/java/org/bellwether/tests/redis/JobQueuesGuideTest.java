@@ -1,6 +1,5 @@
 package org.bellwether.tests.redis;
 
-import org.bellwether.tests.redis.GuideApplications.Way;
 import static org.bellwether.tests.redis.GuideCluster.NODES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.redis.GuideApplications.Way;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -1,7 +1,5 @@
 package org.bellwether.tests.released;
 
-import org.junit.jupiter.api.Assertions;
-import java.util.function.Consumer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
@@ -12,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.bellwether.api.Setting;
 import org.bellwether.archive.backups.BackupSchedule;
@@ -20,6 +19,7 @@ import org.bellwether.cli.serve.OptionSources;
 import org.bellwether.cli.serve.ServeCommand;
 import org.bellwether.server.declared.Declaration;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assertions;
 import picocli.CommandLine;
 
 /// The settings in files and environment variables, with their defaults. The

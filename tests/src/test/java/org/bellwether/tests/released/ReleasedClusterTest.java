@@ -1,7 +1,5 @@
 package org.bellwether.tests.released;
 
-import java.util.Objects;
-import org.bellwether.disk.DirectoryDisk;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -15,10 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.log.LogCheck;
 import org.bellwether.server.LocalServers;

@@ -1,14 +1,15 @@
 package org.bellwether.archive.backups.store;
 
-import java.util.Comparator;
-import java.nio.file.InvalidPathException;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /// The directories whose content systemd deletes when this process's service stops.
 public final class ServiceSandbox {

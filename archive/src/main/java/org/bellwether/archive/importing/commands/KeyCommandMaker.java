@@ -1,6 +1,5 @@
 package org.bellwether.archive.importing.commands;
 
-import org.bellwether.store.ImportedRange;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -12,6 +11,7 @@ import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.dump.ValuePart;
 import org.bellwether.redis.toolkit.GrowingCommand;
 import org.bellwether.redis.toolkit.Words;
+import org.bellwether.store.ImportedRange;
 import org.jspecify.annotations.Nullable;
 
 /// Turns the keys of an RDB file, or of replies to `DUMP`, into commands of a moderate size.

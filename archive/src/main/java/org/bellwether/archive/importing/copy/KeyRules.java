@@ -1,7 +1,5 @@
 package org.bellwether.archive.importing.copy;
 
-import org.bellwether.store.ImportedRange;
-import org.bellwether.store.KeySelection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +18,8 @@ import org.bellwether.redis.dump.RdbFileReader.Visitor;
 import org.bellwether.redis.dump.ValuePart;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.Words;
+import org.bellwether.store.ImportedRange;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which keys an import leaves out, and which do not fit into a cluster.

@@ -1,15 +1,15 @@
 package org.bellwether.archive.importing.copy;
 
-import org.bellwether.archive.importing.ImportOptions;
-import org.bellwether.archive.importing.commands.KeyCommandMaker.Target;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import org.bellwether.archive.importing.ImportOptions;
 import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.importing.commands.KeyCommandMaker;
+import org.bellwether.archive.importing.commands.KeyCommandMaker.Target;
 import org.bellwether.redis.dump.RdbFileReader;
 import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.dump.ValuePart;

@@ -1,6 +1,5 @@
 package org.bellwether.archive.importing.files;
 
-import org.bellwether.store.ImportedRange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -11,13 +10,13 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportReporter;
+import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.RefusalAdvice;
 import org.bellwether.archive.importing.SnapshotNeeds;
 import org.bellwether.archive.importing.copy.CopyProgress;
 import org.bellwether.archive.importing.copy.KeyRules;
 import org.bellwether.archive.importing.copy.ReplicatedCommand;
 import org.bellwether.archive.importing.source.KeyDumps;
-import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.source.RedisSource;
 import org.bellwether.archive.resp.KeyCounter;
 import org.bellwether.archive.resp.ServerError;
@@ -27,6 +26,7 @@ import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.rdb.RdbFormatException;
 import org.bellwether.redis.rdb.RdbReader;
 import org.bellwether.redis.toolkit.Words;
+import org.bellwether.store.ImportedRange;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a whole source, and names each key that would not fit. It needs no cluster.

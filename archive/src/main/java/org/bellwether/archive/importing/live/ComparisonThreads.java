@@ -13,8 +13,8 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.archive.importing.DatabaseKey;
-import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.KeyPages;
+import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.source.RedisSource.Shard;
 
 /// Compares several pages of keys at once, each over connections of its own, so that the source, the

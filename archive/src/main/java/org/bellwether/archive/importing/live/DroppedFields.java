@@ -1,6 +1,5 @@
 package org.bellwether.archive.importing.live;
 
-import org.bellwether.store.KeySelection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,13 +7,14 @@ import java.util.Set;
 import org.bellwether.archive.importing.ClusterConnection;
 import org.bellwether.archive.importing.DatabaseKey;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
+import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.importing.copy.ChangedKeys;
 import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.copy.ReplicatedCommand;
-import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.source.RedisSource.Shard;
 import org.bellwether.archive.resp.RespSocket;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// Removes the hash fields that Valkey drops without a word to its replicas: its `COPY` leaves out

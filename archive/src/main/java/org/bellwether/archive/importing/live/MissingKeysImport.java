@@ -8,6 +8,7 @@ import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportOptions;
 import org.bellwether.archive.importing.ImportReporter;
 import org.bellwether.archive.importing.ImportState;
+import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.RefusalAdvice;
 import org.bellwether.archive.importing.commands.KeyCommandMaker;
@@ -15,7 +16,6 @@ import org.bellwether.archive.importing.copy.CopyProgress;
 import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.source.KeyDumps;
 import org.bellwether.archive.importing.source.RedisSource;
-import org.bellwether.archive.importing.ImportState.StreamPosition;
 /// Adds those keys of a running Redis that the cluster lacks, in one pass. Clients keep writing on both
 /// sides, so there is nothing to follow or to switch over.
 public final class MissingKeysImport {

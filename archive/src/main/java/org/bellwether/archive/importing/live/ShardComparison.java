@@ -1,6 +1,5 @@
 package org.bellwether.archive.importing.live;
 
-import org.bellwether.store.ImportedRange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,12 +10,12 @@ import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.archive.importing.ClusterConnection;
 import org.bellwether.archive.importing.DatabaseKey;
+import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.importing.commands.KeyCommandMaker;
 import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.live.KeyDigests.Digest;
 import org.bellwether.archive.importing.source.KeyDumps;
-import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.source.RedisSource.Shard;
 import org.bellwether.archive.importing.source.ServerVersion;
 import org.bellwether.archive.resp.RespSocket;
@@ -25,6 +24,7 @@ import org.bellwether.redis.dump.RdbFileReader;
 import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.dump.RdbFormat;
 import org.bellwether.redis.dump.ValuePart;
+import org.bellwether.store.ImportedRange;
 import org.jspecify.annotations.Nullable;
 
 /// Compares keys of one shard with those in the cluster, and copies keys. Used by one thread.

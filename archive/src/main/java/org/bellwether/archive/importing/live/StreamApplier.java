@@ -1,6 +1,5 @@
 package org.bellwether.archive.importing.live;
 
-import org.bellwether.store.KeySelection;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,16 +10,17 @@ import java.util.function.Supplier;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.bellwether.archive.importing.ImportWriter;
+import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.SourceHistory;
 import org.bellwether.archive.importing.commands.DivisibleCommand;
 import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.copy.ReplicatedCommand;
-import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.source.RedisSource;
 import org.bellwether.archive.importing.source.RedisSource.Shard;
 import org.bellwether.archive.importing.source.ReplicationInfo;
 import org.bellwether.archive.resp.RespInput;
+import org.bellwether.store.KeySelection;
 
 /// Applies the commands that a shard has sent to its replica, each together with its position.
 final class StreamApplier {

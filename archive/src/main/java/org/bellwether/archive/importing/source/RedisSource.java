@@ -1,7 +1,5 @@
 package org.bellwether.archive.importing.source;
 
-import org.bellwether.archive.importing.KeyPages;
-import org.bellwether.store.KeySelection;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -23,12 +21,14 @@ import org.bellwether.archive.importing.ClusterConnection;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportState;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
+import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.SourceHistory;
 import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.archive.resp.RedisUrl;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.archive.resp.ServerError;
 import org.bellwether.redis.key.KeySlot;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// The Redis that is imported: one server, the master that Sentinels name, or the shards of a Redis Cluster.

@@ -1,6 +1,5 @@
 package org.bellwether.archive.importing.copy;
 
-import org.bellwether.archive.importing.ImportOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
+import org.bellwether.archive.importing.ImportOptions;
 import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.dump.ValuePart;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package org.bellwether.etcd.importing;
 
-import org.bellwether.store.NodeLimits;
 import java.util.HashMap;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Traits;
@@ -8,6 +7,7 @@ import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportReporter;
 import org.bellwether.etcd.proto.KeyValue;
 import org.bellwether.etcd.rpc.Rpc;
+import org.bellwether.store.NodeLimits;
 
 /// Refuses the keys that an etcd can have, and a cluster cannot.
 final class KeyLimits {

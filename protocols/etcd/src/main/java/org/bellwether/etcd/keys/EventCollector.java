@@ -1,6 +1,5 @@
 package org.bellwether.etcd.keys;
 
-import org.bellwether.store.StoreRequests;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.etcd.proto.KeyValueEvent;
 import org.bellwether.etcd.rpc.EventEncoding;
+import org.bellwether.store.StoreRequests;
 import org.jspecify.annotations.Nullable;
 
 /// Reads whole revisions from the history page by page, and encodes their events. It checks no

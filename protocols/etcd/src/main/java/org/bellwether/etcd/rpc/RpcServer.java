@@ -1,6 +1,5 @@
 package org.bellwether.etcd.rpc;
 
-import org.bellwether.store.NodeLimits;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.bootstrap.ServerBootstrap;
@@ -22,6 +21,7 @@ import org.bellwether.frontend.connections.WriteQueue;
 import org.bellwether.frontend.tls.TlsDetector;
 import org.bellwether.frontend.tls.TlsProfile;
 import org.bellwether.memory.MemoryBudget;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Accepts the connections of etcd's clients. Like the HTTP port, it runs on the node's loop.

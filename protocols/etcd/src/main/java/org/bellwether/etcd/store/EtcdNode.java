@@ -6,10 +6,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.HistoryState;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyRange;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
@@ -21,6 +19,8 @@ import org.bellwether.etcd.proto.HeaderOnly;
 import org.bellwether.etcd.rpc.Rpc;
 import org.bellwether.etcd.rpc.RpcError;
 import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.store.HistoryState;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// The store as all services of one node use it. Callbacks are [guarded][Rpc#guard]. Those that take an

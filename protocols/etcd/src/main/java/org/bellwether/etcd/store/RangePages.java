@@ -3,14 +3,14 @@ package org.bellwether.etcd.store;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.HistoryState;
 import org.bellwether.api.KeyRange;
-import org.bellwether.store.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.etcd.rpc.Rpc;
+import org.bellwether.store.HistoryState;
+import org.bellwether.store.Listing;
 import org.jspecify.annotations.Nullable;
 
 /// Reads pages of one range that all show one revision: that of the first page, unless one is given.

@@ -8,8 +8,8 @@ import java.util.UUID;
 import org.bellwether.api.Address;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.store.NodeView;
 import org.bellwether.api.Revision;
+import org.bellwether.store.NodeView;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

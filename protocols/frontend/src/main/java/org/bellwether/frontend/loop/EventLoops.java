@@ -1,9 +1,5 @@
 package org.bellwether.frontend.loop;
 
-import org.bellwether.store.NodeLimits;
-import org.bellwether.frontend.connections.FatalErrors;
-import java.util.function.Consumer;
-import java.util.concurrent.Executor;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
@@ -29,10 +25,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.bellwether.frontend.FrontEnd;
+import org.bellwether.frontend.connections.FatalErrors;
 import org.bellwether.frontend.connections.SocketLoops;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,12 +1,12 @@
 package org.bellwether.frontend.loop;
 
-import org.bellwether.frontend.connections.FatalErrors;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.bellwether.frontend.connections.FatalErrors;
 
 /// An event loop whose tasks and timers are [guarded][FatalErrors#guarded].
 final class GuardedEventLoop extends SingleThreadIoEventLoop {

@@ -1,6 +1,5 @@
 package org.bellwether.frontend.security;
 
-import org.bellwether.store.KeySelection;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -19,6 +18,7 @@ import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Upload;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RequestPart;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what a client may do, for every protocol, from the [RequestDescription].

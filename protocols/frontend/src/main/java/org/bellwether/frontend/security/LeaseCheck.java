@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
@@ -14,6 +13,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Txn;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the keys that a write affects through a lease. A user must be allowed to write all keys of

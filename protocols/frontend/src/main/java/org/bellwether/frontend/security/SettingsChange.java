@@ -1,19 +1,19 @@
 package org.bellwether.frontend.security;
 
-import org.bellwether.request.RulesVersion;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.store.KeyValueStore;
+import org.bellwether.store.PatientCaller;
 
 /// A change of the cluster's security settings. It is made from the settings that this node knows, and made again if
 /// another change came first. Used on the node's event loop.

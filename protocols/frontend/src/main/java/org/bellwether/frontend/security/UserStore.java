@@ -1,35 +1,35 @@
 package org.bellwether.frontend.security;
 
-import java.util.function.Supplier;
-import org.bellwether.api.KeyRange;
-import org.bellwether.store.HistoryState;
-import org.bellwether.store.KeyStatistics;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.bellwether.api.Ack;
-import org.bellwether.store.Backup;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
-import org.bellwether.store.Comparison;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyValueStore;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
-import org.bellwether.store.Listing;
-import org.bellwether.store.NodeView;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
-import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreRequest;
+import org.bellwether.store.Backup;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.Comparison;
+import org.bellwether.store.HistoryState;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.store.KeyValueStore;
+import org.bellwether.store.Listing;
+import org.bellwether.store.NodeView;
+import org.bellwether.store.PatientCaller;
+import org.bellwether.store.ReadCaller;
 import org.jspecify.annotations.Nullable;
 
 /// The store as one client may use it. Requests without the necessary permission are refused. In a

@@ -1,19 +1,19 @@
 package org.bellwether.http.routes;
 
-import org.bellwether.store.StoreCopies;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
 import java.util.function.Consumer;
-import org.bellwether.store.Backup;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.Backup;
+import org.bellwether.store.StoreCopies;
 import org.jspecify.annotations.Nullable;
 
 /// Streams a backup of all data from this node, while it serves other requests.

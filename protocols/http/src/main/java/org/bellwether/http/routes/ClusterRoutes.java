@@ -1,8 +1,5 @@
 package org.bellwether.http.routes;
 
-import org.bellwether.frontend.security.Access;
-import org.bellwether.store.ImportedRange;
-import org.bellwether.store.KeyStatistics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.HttpHeaderValues;
@@ -12,16 +9,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bellwether.api.AsciiNumbers;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.CatchUp;
-import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.ClusterView;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
@@ -30,6 +25,7 @@ import org.bellwether.checks.CheckFailure;
 import org.bellwether.checks.NodeIntegrity;
 import org.bellwether.frontend.AnnouncedPorts;
 import org.bellwether.frontend.connections.ProcessUsage;
+import org.bellwether.frontend.security.Access;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
@@ -38,6 +34,10 @@ import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.ClusterEvent;
+import org.bellwether.store.ImportedRange;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the membership and the events of the cluster, and the health checks of this node.

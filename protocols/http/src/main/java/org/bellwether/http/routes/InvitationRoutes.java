@@ -7,7 +7,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.Invitation;
@@ -22,6 +21,7 @@ import org.bellwether.http.exchange.Parameters;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.KeyValueStore;
 import org.bellwether.text.DurationText;
 import org.jspecify.annotations.Nullable;
 

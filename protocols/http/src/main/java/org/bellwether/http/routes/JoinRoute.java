@@ -8,7 +8,6 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -26,6 +25,7 @@ import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.KeyValueStore;
 
 /// Adds a new node to the cluster, for administrators and for nodes that have the secret of an [Invitation].
 public final class JoinRoute {

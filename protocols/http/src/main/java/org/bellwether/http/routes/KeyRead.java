@@ -15,7 +15,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
-import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
@@ -26,6 +25,7 @@ import org.bellwether.http.exchange.Options;
 import org.bellwether.http.exchange.Preconditions;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
+import org.bellwether.store.ReadCaller;
 import org.jspecify.annotations.Nullable;
 
 /// One `GET` of a key. A long poll waits for a change, and then reads again.

@@ -1,6 +1,5 @@
 package org.bellwether.http.routes;
 
-import org.bellwether.store.StoreStatus;
 import io.netty.handler.codec.http.HttpMethod;
 import java.time.Duration;
 import java.util.Objects;
@@ -8,7 +7,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.KeyStatistics;
 import org.bellwether.api.Limits;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
@@ -16,6 +14,8 @@ import org.bellwether.http.exchange.Parameters;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.store.StoreStatus;
 
 /// `/v1/keys/largest` and `/v1/keys/busiest`, for `bell keys`.
 public final class KeyStatisticsRoutes {

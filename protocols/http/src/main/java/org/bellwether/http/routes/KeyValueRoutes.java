@@ -1,6 +1,5 @@
 package org.bellwether.http.routes;
 
-import org.bellwether.store.StoreCatalog;
 import io.netty.handler.codec.http.HttpMethod;
 import java.time.Duration;
 import org.bellwether.api.Bytes;
@@ -11,6 +10,7 @@ import org.bellwether.http.exchange.Parameters;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
 import org.bellwether.http.exchange.Target;
+import org.bellwether.store.StoreCatalog;
 
 /// Serves the reads of `/v1/kv/{key}`, and of `/v1/kv?key=` for keys that proxies would rewrite in a path.
 /// Without a key, `GET /v1/kv` lists keys.

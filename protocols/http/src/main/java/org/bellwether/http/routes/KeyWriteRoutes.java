@@ -1,6 +1,5 @@
 package org.bellwether.http.routes;
 
-import org.bellwether.store.StoreCatalog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -36,6 +35,7 @@ import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.StoreCatalog;
 
 /// Serves the writes of one key, and the deletion of a range.
 public final class KeyWriteRoutes {

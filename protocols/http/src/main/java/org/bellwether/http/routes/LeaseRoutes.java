@@ -4,7 +4,6 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import org.bellwether.api.Ack;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
@@ -22,6 +21,7 @@ import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.KeyValueStore;
 
 /// Serves `/v1/leases`. A user's leases are its own; an administrator may use all.
 public final class LeaseRoutes {

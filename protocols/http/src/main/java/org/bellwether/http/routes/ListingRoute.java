@@ -11,9 +11,7 @@ import java.util.function.Consumer;
 import org.bellwether.api.AsciiNumbers;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Limits;
-import org.bellwether.store.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.RangeRead.Shows;
@@ -27,6 +25,8 @@ import org.bellwether.http.exchange.Options;
 import org.bellwether.http.exchange.Parameters;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
+import org.bellwether.store.KeyValueStore;
+import org.bellwether.store.Listing;
 import org.jspecify.annotations.Nullable;
 
 /// Lists keys in pages. All pages show the moment of the first request, because they are read from the same

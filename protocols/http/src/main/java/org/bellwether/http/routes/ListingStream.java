@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.KeyRange;
-import org.bellwether.store.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Result;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
 import org.bellwether.http.exchange.Reply;
+import org.bellwether.store.Listing;
 import org.jspecify.annotations.Nullable;
 
 /// A whole listing as NDJSON. The next page is read when the client has taken the one before. A last

@@ -4,7 +4,6 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ServiceLoader;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
@@ -12,6 +11,7 @@ import org.bellwether.http.exchange.Parameters;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// `/v1/log-level`: the log level of this node. It is not replicated, so it needs no quorum.

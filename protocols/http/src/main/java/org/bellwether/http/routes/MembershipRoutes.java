@@ -7,7 +7,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import org.bellwether.api.AsciiNumbers;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.http.exchange.BadRequest;
@@ -17,6 +16,7 @@ import org.bellwether.http.exchange.Parameters;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.KeyValueStore;
 
 /// Changes the membership of the cluster, and transfers leadership. Any node accepts these
 /// requests; the leader performs them, as it does writes. A node is given by its ID or its name.

@@ -1,27 +1,26 @@
 package org.bellwether.http.routes;
 
+import io.netty.handler.codec.http.HttpMethod;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
-import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.bellwether.archive.backups.BackupChecks;
-import org.bellwether.archive.backups.store.ArchiveLocation;
-import org.bellwether.archive.backups.store.ServiceSandbox;
-import org.bellwether.checks.CheckProbe;
-import io.netty.handler.codec.http.HttpMethod;
-import java.time.Duration;
+import java.util.stream.Stream;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Member;
 import org.bellwether.api.Outcome;
+import org.bellwether.archive.backups.BackupChecks;
 import org.bellwether.archive.backups.BackupHealth;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.BackupSchedule;
+import org.bellwether.archive.backups.store.ArchiveLocation;
+import org.bellwether.archive.backups.store.ServiceSandbox;
 import org.bellwether.checks.CheckFailure;
+import org.bellwether.checks.CheckProbe;
 import org.bellwether.checks.SelfCheck;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;
@@ -31,6 +30,7 @@ import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// `/v1/backups`: shows, sets and removes the schedule of backups, and asks for an upload now.

@@ -1,7 +1,5 @@
 package org.bellwether.http.routes;
 
-import org.bellwether.api.Revision;
-import org.bellwether.api.Result;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -18,9 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterView;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Member;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
 import org.bellwether.frontend.security.AuditFiles;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.ClusterSecurity;
@@ -37,6 +36,7 @@ import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// Shows and changes the cluster's security settings, except for users and invitations.

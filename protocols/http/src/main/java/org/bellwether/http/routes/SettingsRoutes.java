@@ -6,7 +6,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
@@ -19,6 +18,7 @@ import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.KeyValueStore;
 
 /// `/v1/settings`: shows and changes the cluster's [Settings].
 public final class SettingsRoutes {

@@ -1,6 +1,5 @@
 package org.bellwether.http.routes;
 
-import org.bellwether.store.StoreCatalog;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.function.Function;
 import org.bellwether.api.Condition;
@@ -17,6 +16,7 @@ import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
 import org.bellwether.http.exchange.Target;
+import org.bellwether.store.StoreCatalog;
 
 /// Serves `/v1/txn`, and `/v1/batch`, which is a transaction with an operation in each line.
 public final class TxnRoutes {

@@ -1,7 +1,5 @@
 package org.bellwether.http.routes;
 
-import org.bellwether.frontend.security.AclRules;
-import org.bellwether.frontend.security.DatabaseSet;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -10,7 +8,9 @@ import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.frontend.json.JsonValues;
 import org.bellwether.frontend.json.JsonValues.AmbiguousJsonException;
+import org.bellwether.frontend.security.AclRules;
 import org.bellwether.frontend.security.AclText;
+import org.bellwether.frontend.security.DatabaseSet;
 import org.bellwether.frontend.security.PasswordHash;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;

@@ -2,7 +2,6 @@ package org.bellwether.http.routes;
 
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.UncheckedIOException;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;
@@ -11,6 +10,7 @@ import org.bellwether.http.exchange.Parameters;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.KeyValueStore;
 
 /// The routes of a node that waits for a cluster, where they differ from those of a member.
 public final class WaitingRoutes {

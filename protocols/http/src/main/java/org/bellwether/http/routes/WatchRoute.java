@@ -1,6 +1,5 @@
 package org.bellwether.http.routes;
 
-import org.bellwether.store.StoreCatalog;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -28,6 +27,7 @@ import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.store.StoreCatalog;
 import org.jspecify.annotations.Nullable;
 
 /// Opens the watches of `/v1/watch`.

@@ -1,6 +1,5 @@
 package org.bellwether.resp.commands;
 
-import org.bellwether.frontend.security.DatabaseSet;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.frontend.security.AclRules;
 import org.bellwether.frontend.security.AclText;
+import org.bellwether.frontend.security.DatabaseSet;
 import org.bellwether.frontend.security.GlobRule;
 import org.bellwether.frontend.security.PasswordHash;
 import org.bellwether.frontend.security.Permission;

@@ -1,6 +1,5 @@
 package org.bellwether.resp.commands;
 
-import org.bellwether.store.NodeLimits;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.redis.command.CommandTable;
@@ -15,6 +14,7 @@ import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.scripts.ScriptCommands;
 import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.table.StoreCommands;
+import org.bellwether.store.NodeLimits;
 
 /// The table of all commands.
 public final class AllCommands {

@@ -1,6 +1,5 @@
 package org.bellwether.resp.commands;
 
-import org.bellwether.frontend.security.DatabaseSet;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -10,6 +9,7 @@ import org.bellwether.frontend.security.AclRules;
 import org.bellwether.frontend.security.AclText;
 import org.bellwether.frontend.security.CommandKind;
 import org.bellwether.frontend.security.CommandRule;
+import org.bellwether.frontend.security.DatabaseSet;
 import org.bellwether.frontend.security.GlobRule;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.redis.command.CommandTable;

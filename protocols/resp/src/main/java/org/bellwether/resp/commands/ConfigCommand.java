@@ -1,7 +1,5 @@
 package org.bellwether.resp.commands;
 
-import java.util.stream.Collectors;
-import org.bellwether.resp.config.SaveRule;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
@@ -19,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
@@ -29,6 +28,7 @@ import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.resp.config.SaveRule;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.session.RespNode;

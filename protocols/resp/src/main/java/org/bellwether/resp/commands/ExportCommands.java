@@ -1,7 +1,5 @@
 package org.bellwether.resp.commands;
 
-import org.bellwether.api.Limits;
-import org.bellwether.store.KeySelection;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.ALLOW_BUSY;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
@@ -17,6 +15,7 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.exporting.Export;
@@ -38,6 +37,7 @@ import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// `REPLCONF`, `SYNC` and `PSYNC`, with which Redis's tools fetch an RDB file, and a Redis server

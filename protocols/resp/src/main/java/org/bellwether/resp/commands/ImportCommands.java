@@ -1,7 +1,5 @@
 package org.bellwether.resp.commands;
 
-import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.request.RulesVersion;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
 
@@ -21,6 +19,8 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.session.Action;
 import org.bellwether.resp.session.RespRequest;

@@ -1,6 +1,5 @@
 package org.bellwether.resp.commands;
 
-import org.bellwether.store.KeySelection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,7 +9,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyStatistics;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
@@ -39,6 +37,8 @@ import org.bellwether.resp.session.Session;
 import org.bellwether.resp.statistics.ClientStatistics;
 import org.bellwether.resp.statistics.CommandCounters;
 import org.bellwether.resp.table.CommandRow.Group;
+import org.bellwether.store.KeySelection;
+import org.bellwether.store.KeyStatistics;
 import org.jspecify.annotations.Nullable;
 
 /// `INFO`. The reply has sections of lines `name:value`, which end with CR LF because redis-cli searches for it. The names

@@ -1,6 +1,5 @@
 package org.bellwether.resp.commands;
 
-import org.bellwether.store.NodeLimits;
 import static org.bellwether.redis.command.CommandFlag.FAST;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
@@ -30,6 +29,7 @@ import org.bellwether.resp.session.ServedCommand.Trait;
 import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
+import org.bellwether.store.NodeLimits;
 
 /// `PUBLISH`, `SUBSCRIBE` and the other commands about channels. Numbers are those of all nodes.
 final class PubSubCommands {

@@ -1,6 +1,5 @@
 package org.bellwether.resp.commands;
 
-import org.bellwether.store.KeySelection;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.FAST;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
@@ -17,6 +16,7 @@ import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.session.ServedCommand.Trait;
 import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow.Group;
+import org.bellwether.store.KeySelection;
 
 /// Small commands about the node: `TIME`, `MONITOR`, `MODULE` and `MEMORY STATS`.
 final class ServerCommands {

@@ -1,6 +1,5 @@
 package org.bellwether.resp.commands;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
@@ -15,6 +14,7 @@ import org.bellwether.resp.session.ClientLine;
 import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.session.ServedCommand.Trait;
 import org.bellwether.resp.session.Session;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// The subcommands of `CLIENT` about cached keys. The errors and their order are those of Redis.

@@ -1,6 +1,5 @@
 package org.bellwether.resp.commands;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +28,7 @@ import org.bellwether.resp.session.RespRequest;
 import org.bellwether.resp.session.Session;
 import org.bellwether.resp.session.WatchedKey;
 import org.bellwether.resp.statistics.CommandTime;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Runs `EXEC`. The queued commands become one command of the store, whose result contains a result

@@ -1,6 +1,5 @@
 package org.bellwether.resp.commands;
 
-import org.bellwether.store.NodeLimits;
 import static org.bellwether.redis.command.CommandFlag.ALLOW_BUSY;
 import static org.bellwether.redis.command.CommandFlag.FAST;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
@@ -30,6 +29,7 @@ import org.bellwether.resp.session.ServedCommand.Trait;
 import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// `MULTI`, `WATCH` and the other commands about transactions. [Transaction] runs `EXEC`.

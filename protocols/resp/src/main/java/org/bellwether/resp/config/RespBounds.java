@@ -1,9 +1,9 @@
 package org.bellwether.resp.config;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import org.bellwether.api.Limits;
 import org.bellwether.memory.MemoryBudget;
+import org.bellwether.store.NodeLimits;
 
 /// The limits for the clients of one port.
 ///

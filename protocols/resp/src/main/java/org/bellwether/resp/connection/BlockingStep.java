@@ -1,9 +1,9 @@
 package org.bellwether.resp.connection;
 
-import org.bellwether.store.NodeLimits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.StoreRequest;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.store.WaitingCall;
 
 /// A blocking command in a pipeline. In a sequence, the leader performs it unless it must wait.

@@ -6,9 +6,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
-import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Result;
 import org.bellwether.api.Sequence;
 import org.bellwether.frontend.connections.ClientQuota;
@@ -18,6 +16,8 @@ import org.bellwether.request.OrderedRequest;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RequestOrder;
 import org.bellwether.resp.session.RespPortState;
+import org.bellwether.store.PatientCaller;
+import org.bellwether.store.ReadCaller;
 import org.jspecify.annotations.Nullable;
 
 /// The store as one connection uses it: in the order that [RequestOrder] decides, with the client's

@@ -1,6 +1,5 @@
 package org.bellwether.resp.connection;
 
-import org.bellwether.store.StoreRequests;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,7 +11,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Result;
 import org.bellwether.frontend.connections.RequestStatistics.Ending;
 import org.bellwether.frontend.connections.RequestStatistics.Operation;
@@ -25,6 +23,8 @@ import org.bellwether.resp.session.RespPortState;
 import org.bellwether.resp.session.RespRequest;
 import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.statistics.CommandTime;
+import org.bellwether.store.ReadCaller;
+import org.bellwether.store.StoreRequests;
 import org.jspecify.annotations.Nullable;
 
 /// Lets the loops of the sockets answer `GET`. They parse the requests, and write the replies.

@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
-import org.bellwether.store.Wait;
-import org.bellwether.store.WaitingCall;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.stream.StreamWaits;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.session.RespPortState;
 import org.bellwether.resp.session.RespRequest;
+import org.bellwether.store.RedisStore;
+import org.bellwether.store.Wait;
+import org.bellwether.store.WaitingCall;
 
 /// The writes of a waiting `XREADGROUP`. Its wait itself writes nothing, and ends only by a new entry.
 final class GroupReads {

@@ -1,12 +1,12 @@
 package org.bellwether.resp.connection;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import org.bellwether.resp.session.ParsedRequest;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// The unanswered requests of one connection: first the started ones, in the order of their

@@ -1,6 +1,5 @@
 package org.bellwether.resp.connection;
 
-import org.bellwether.store.NodeLimits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -9,6 +8,7 @@ import org.bellwether.frontend.connections.LargeRequest;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.session.RespPortState;
 import org.bellwether.resp.session.SessionConnection;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Takes and releases the memory of the requests of one connection.

@@ -1,7 +1,5 @@
 package org.bellwether.resp.connection;
 
-import org.bellwether.store.NodeLimits;
-import org.bellwether.frontend.connections.FatalErrors;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.time.Duration;
@@ -12,6 +10,7 @@ import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientSocket;
 import org.bellwether.frontend.connections.ClientWrites;
+import org.bellwether.frontend.connections.FatalErrors;
 import org.bellwether.frontend.connections.GracefulClose;
 import org.bellwether.frontend.security.Login;
 import org.bellwether.redis.toolkit.Arguments;
@@ -22,6 +21,7 @@ import org.bellwether.resp.session.ClientTotals;
 import org.bellwether.resp.session.RespPortState;
 import org.bellwether.resp.session.Session;
 import org.bellwether.resp.session.SessionConnection;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// One connection of a Redis client. It wires the stages of a request, passes the events of its

@@ -1,6 +1,5 @@
 package org.bellwether.resp.connection;
 
-import org.bellwether.resp.session.Flushes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -10,7 +9,6 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -21,9 +19,11 @@ import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.request.RequestOrder;
 import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.Flushes;
 import org.bellwether.resp.session.ParsedRequest;
 import org.bellwether.resp.session.PoppingScript;
 import org.bellwether.resp.session.RespRequest;
+import org.bellwether.store.PatientCaller;
 import org.jspecify.annotations.Nullable;
 
 /// A request from its start until its reply is written. Its command answers it, or gives it a

@@ -1,10 +1,10 @@
 package org.bellwether.resp.connection;
 
-import org.bellwether.store.NodeLimits;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.bellwether.store.NodeLimits;
 
 /// Limits for how long one turn of the event loop starts requests. The others wait for the next turn, so that the node's
 /// own work and the other ports are not delayed.

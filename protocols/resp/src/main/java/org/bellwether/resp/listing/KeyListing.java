@@ -1,6 +1,5 @@
 package org.bellwether.resp.listing;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +8,6 @@ import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
-import org.bellwether.store.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
@@ -20,6 +18,8 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.protocol.RespWriter;
 import org.bellwether.resp.session.RespRequest;
+import org.bellwether.store.Listing;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Lists or counts all keys that meet a condition, among those that the client may read. It reads and encodes one page of keys per turn of the event loop, so that other

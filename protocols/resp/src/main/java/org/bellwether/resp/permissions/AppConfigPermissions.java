@@ -1,6 +1,5 @@
 package org.bellwether.resp.permissions;
 
-import org.bellwether.store.KeySelection;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
@@ -11,6 +10,7 @@ import org.bellwether.redis.command.CommandSpec;
 import org.bellwether.redis.command.PlanContext;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.config.RedisConf;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// The commands that [Setting#ALLOW_APP_CONFIG] and `requirepass` open to applications. No

@@ -4,10 +4,10 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.bellwether.frontend.security.DatabaseSet;
 import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.redis.command.CommandSpec;
 import org.bellwether.redis.key.DatabaseNumbers;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.redis.command.CommandSpec;
 
 /// Checks the databases that a command uses: the selected one, and those in its arguments.
 final class DatabasePermissions {

@@ -1,6 +1,5 @@
 package org.bellwether.resp.pubsub;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.NavigableMap;
@@ -9,6 +8,7 @@ import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Revision;
+import org.bellwether.store.NodeLimits;
 
 /// For `CLIENT TRACKING … NOLOOP`: tells the changes that a client has made itself from all others, by
 /// their revisions. A node may learn of a change before or after the outcome of its write, so changes

@@ -1,6 +1,5 @@
 package org.bellwether.resp.pubsub;
 
-import org.bellwether.store.NodeLimits;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,6 +10,7 @@ import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.pubsub.SubscriberCounts.Name;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// The subscriptions of one connection. Messages are written between its replies. In RESP2 a message looks like a reply,

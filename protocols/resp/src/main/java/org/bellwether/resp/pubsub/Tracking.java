@@ -1,6 +1,5 @@
 package org.bellwether.resp.pubsub;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -13,6 +12,7 @@ import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Revision;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// The keys that one client caches (`CLIENT TRACKING`), and the invalidations that it must receive.

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.store.RedisStore;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.fields.PopId;
@@ -21,6 +20,7 @@ import org.bellwether.resp.session.ParsedRequest;
 import org.bellwether.resp.session.PoppingScript;
 import org.bellwether.resp.session.Session;
 import org.bellwether.resp.session.WatchedKey;
+import org.bellwether.store.RedisStore;
 
 /// A script on the node that its client has asked. The commands of an `EXEC` with scripts count as
 /// one script. This class encodes the [ScriptInput], and later writes the replies and does what had

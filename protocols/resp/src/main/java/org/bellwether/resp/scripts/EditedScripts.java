@@ -1,6 +1,5 @@
 package org.bellwether.resp.scripts;
 
-import org.bellwether.store.StoreCatalog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -11,6 +10,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.store.StoreCatalog;
 import org.jspecify.annotations.Nullable;
 
 /// The [LoadedScripts] with changes that are not stored yet. A change that is refused has no effect.

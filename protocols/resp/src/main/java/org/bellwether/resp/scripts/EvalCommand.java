@@ -3,7 +3,6 @@ package org.bellwether.resp.scripts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -14,6 +13,7 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.session.Action;
 import org.bellwether.resp.session.RespRequest;
 import org.bellwether.resp.session.Session;
+import org.bellwether.store.RedisStore;
 import org.jspecify.annotations.Nullable;
 
 /// One of the six commands that run a script.

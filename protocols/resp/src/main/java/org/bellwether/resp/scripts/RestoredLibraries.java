@@ -1,6 +1,5 @@
 package org.bellwether.resp.scripts;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -10,6 +9,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Refusal;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.resp.session.RespRequest;
+import org.bellwether.store.NodeLimits;
 
 /// Compiles the libraries of a `FUNCTION RESTORE`, in as many turns of the event loop as they need.
 final class RestoredLibraries {

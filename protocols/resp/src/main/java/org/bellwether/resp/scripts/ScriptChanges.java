@@ -1,17 +1,17 @@
 package org.bellwether.resp.scripts;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.resp.session.RespRequest;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.RedisStore;
 import org.jspecify.annotations.Nullable;
 
 /// Replicates the changes of the cluster's scripts that clients of this node ask for. The node sends one change at a time, and

@@ -10,7 +10,6 @@ import static org.bellwether.redis.command.CommandFlag.STALE;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Command;
-import org.bellwether.store.RedisStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.redis.command.AclCategory;
@@ -26,6 +25,7 @@ import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
+import org.bellwether.store.RedisStore;
 
 /// `EVAL`, `FCALL` and their forms, and `SCRIPT`.
 public final class ScriptCommands {

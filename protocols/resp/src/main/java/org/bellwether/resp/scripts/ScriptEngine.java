@@ -1,6 +1,5 @@
 package org.bellwether.resp.scripts;
 
-import org.bellwether.store.NodeLimits;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
@@ -18,6 +17,7 @@ import org.bellwether.lua.value.LuaValues;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles and runs scripts and functions, with the globals and the error messages of Redis.

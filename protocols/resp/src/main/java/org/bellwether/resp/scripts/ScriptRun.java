@@ -1,7 +1,5 @@
 package org.bellwether.resp.scripts;
 
-import org.bellwether.frontend.security.AuditRecord;
-import org.bellwether.resp.session.Flushes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,7 +7,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.Draft;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
@@ -19,6 +16,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Step;
 import org.bellwether.frontend.security.Access;
+import org.bellwether.frontend.security.AuditRecord;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.glob.Glob;
@@ -28,10 +26,12 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.permissions.Denial;
 import org.bellwether.resp.session.Action;
 import org.bellwether.resp.session.Cursors;
+import org.bellwether.resp.session.Flushes;
 import org.bellwether.resp.session.RespPortState;
 import org.bellwether.resp.session.ScriptContext;
 import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.session.WatchedKey;
+import org.bellwether.store.Draft;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a script. It performs Redis commands on the [Draft], through the same rows of the

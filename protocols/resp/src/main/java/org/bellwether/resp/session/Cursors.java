@@ -1,10 +1,10 @@
 package org.bellwether.resp.session;
 
-import org.bellwether.api.Limits;
-import org.bellwether.store.NodeLimits;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// The cursors of `SCAN`. A cursor is a number that stands for the last key of a page. It is computed from the key, so that

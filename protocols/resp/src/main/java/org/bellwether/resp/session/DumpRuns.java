@@ -1,14 +1,14 @@
 package org.bellwether.resp.session;
 
-import org.bellwether.store.StoreStatus;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.Executor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.bellwether.archive.exporting.DumpFile;
+import org.bellwether.store.StoreStatus;
 
 /// Runs the work on the [DumpFile] on other threads, one piece at a time. A new piece cancels the
 /// running save, whose file it would replace anyway. Used on the event loop, where the futures

@@ -7,7 +7,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.RedisStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.archive.backups.BackupNote;
@@ -15,6 +14,7 @@ import org.bellwether.archive.exporting.DumpFile;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.session.SaveNote.Stage;
+import org.bellwether.store.RedisStore;
 import org.jspecify.annotations.Nullable;
 
 /// Asks for saves on a node with a [DumpFile], and answers `LASTSAVE` and `INFO` about them. Used on

@@ -1,13 +1,12 @@
 package org.bellwether.resp.session;
 
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.CompletableFuture;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.RedisStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
@@ -15,6 +14,7 @@ import org.bellwether.archive.exporting.DumpFile;
 import org.bellwether.archive.exporting.SaveMark;
 import org.bellwether.redis.dump.RdbFormat;
 import org.bellwether.resp.session.SaveNote.Stage;
+import org.bellwether.store.RedisStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,11 +1,11 @@
 package org.bellwether.resp.session;
 
-import org.bellwether.api.Result;
-import org.bellwether.api.Outcome;
-import org.bellwether.frontend.security.UserStore;
-import org.bellwether.redis.key.DatabaseNumbers;
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.frontend.security.UserStore;
+import org.bellwether.redis.key.DatabaseNumbers;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;

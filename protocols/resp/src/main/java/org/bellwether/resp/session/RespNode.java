@@ -12,9 +12,6 @@ import java.util.random.RandomGenerator;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyStatistics;
-import org.bellwether.store.RedisStore;
-import org.bellwether.store.Messages;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
@@ -30,6 +27,9 @@ import org.bellwether.resp.nodes.NodeQueries;
 import org.bellwether.resp.pubsub.ClusterSubscriptions;
 import org.bellwether.resp.pubsub.Monitors;
 import org.bellwether.resp.statistics.ClientStatistics;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.store.Messages;
+import org.bellwether.store.RedisStore;
 import org.jspecify.annotations.Nullable;
 
 /// State that all Redis ports of one node share. A node without such a port has it too, because it

@@ -1,6 +1,5 @@
 package org.bellwether.resp.session;
 
-import org.bellwether.store.NodeLimits;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -9,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.bellwether.api.ChangeFeed;
-import org.bellwether.store.RedisStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.connections.ClientPort;
@@ -23,6 +21,8 @@ import org.bellwether.resp.pubsub.KeyspaceEvents;
 import org.bellwether.resp.pubsub.TrackedKeys;
 import org.bellwether.resp.statistics.Counters;
 import org.bellwether.resp.statistics.Rates;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.RedisStore;
 import org.jspecify.annotations.Nullable;
 
 /// State that all sessions of one Redis port share. Used only on the node's event loop, except

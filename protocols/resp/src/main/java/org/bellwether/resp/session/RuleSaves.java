@@ -1,6 +1,5 @@
 package org.bellwether.resp.session;
 
-import org.bellwether.store.StoreStatus;
 import io.netty.util.concurrent.Ticker;
 import java.time.Duration;
 import java.util.Objects;
@@ -9,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.bellwether.archive.exporting.DumpFile;
 import org.bellwether.archive.exporting.SaveMark;
 import org.bellwether.resp.config.RedisConf;
+import org.bellwether.store.StoreStatus;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

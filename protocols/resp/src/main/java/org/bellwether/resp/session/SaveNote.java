@@ -5,11 +5,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
-import org.bellwether.store.RedisStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.SharedNote;
+import org.bellwether.store.RedisStore;
 import org.jspecify.annotations.Nullable;
 
 /// The latest `SAVE` or `BGSAVE` and its progress, as a note of the cluster. `docs/formats.md` has

@@ -1,10 +1,10 @@
 package org.bellwether.resp.session;
 
 import java.util.function.Supplier;
-import org.bellwether.store.Draft;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.frontend.security.Access;
+import org.bellwether.store.Draft;
 import org.jspecify.annotations.Nullable;
 
 /// What a command uses inside a script if it lists keys or describes the node. The script may run

@@ -1,14 +1,14 @@
 package org.bellwether.resp.session;
 
-import org.bellwether.request.RulesVersion;
-import org.bellwether.api.Read;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Read;
 import org.bellwether.api.Settings;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.permissions.OpenSentinel;
 import org.bellwether.resp.pubsub.Subscriptions;

@@ -1,8 +1,8 @@
 package org.bellwether.resp.session;
 
-import org.bellwether.store.StoreStatus;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Revision;
+import org.bellwether.store.StoreStatus;
 import org.jspecify.annotations.Nullable;
 
 /// How a client reads, and the revisions that it has seen.

@@ -1,6 +1,5 @@
 package org.bellwether.resp.collections;
 
-import java.util.Random;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.bellwether.resp.collections.PackedPayloads.body;
 import static org.bellwether.resp.collections.PackedPayloads.hex;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import org.bellwether.redis.rdb.RdbWriter;

@@ -1,6 +1,5 @@
 package org.bellwether.resp.connection;
 
-import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.channel.DefaultEventLoop;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.bellwether.store.NodeLimits;
 import org.junit.jupiter.api.Test;
 
 class TurnLimitTest {

@@ -1,12 +1,12 @@
 package org.bellwether.resp.protocol;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import org.bellwether.redis.toolkit.Arguments;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Limits;
+import org.bellwether.redis.toolkit.Arguments;
 
 /// Feeds bytes to a parser and returns the results as text.
 public final class Conversation {

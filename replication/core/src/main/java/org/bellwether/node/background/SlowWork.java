@@ -1,6 +1,5 @@
 package org.bellwether.node.background;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
@@ -14,6 +13,7 @@ import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Runs slow work on a thread of its own, so that the loop can run between its slices: a write that

@@ -1,16 +1,15 @@
 package org.bellwether.node.checksums;
 
-import org.bellwether.node.background.TableReader;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.node.background.TableReader;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.LocalState;
@@ -19,6 +18,7 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.SnapshotStorage;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.MajorityChecksum;
 import org.bellwether.transport.PeerMessage.MarkerChecksum;

@@ -1,18 +1,17 @@
 package org.bellwether.node.checksums;
 
-import org.bellwether.storage.DropMark;
-import static org.bellwether.node.checksums.RepairState.SAVING;
+import static org.bellwether.node.checksums.RepairState.BAD_BLOCK;
+import static org.bellwether.node.checksums.RepairState.MISSING;
 import static org.bellwether.node.checksums.RepairState.REAPPLYING;
 import static org.bellwether.node.checksums.RepairState.REFILLING;
-import static org.bellwether.node.checksums.RepairState.MISSING;
-import static org.bellwether.node.checksums.RepairState.WRONG;
-import static org.bellwether.node.checksums.RepairState.BAD_BLOCK;
+import static org.bellwether.node.checksums.RepairState.SAVING;
 import static org.bellwether.node.checksums.RepairState.SOUND;
-import org.bellwether.checks.NodeIntegrity.TableState;
+import static org.bellwether.node.checksums.RepairState.WRONG;
+
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.NodeId;
+import org.bellwether.checks.NodeIntegrity.TableState;
 import org.bellwether.machine.UnreadableRows;
 import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.context.EventLog;
@@ -24,10 +23,12 @@ import org.bellwether.node.snapshots.SnapshotFetch;
 import org.bellwether.node.snapshots.SnapshotSource;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
-import org.bellwether.storage.Storage;
 import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.DropMark;
+import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.TableCorruption;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

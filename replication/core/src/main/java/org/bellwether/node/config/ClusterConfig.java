@@ -1,9 +1,9 @@
 package org.bellwether.node.config;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import org.bellwether.api.Limits;
 import org.bellwether.raft.RaftConfig;
+import org.bellwether.store.NodeLimits;
 
 /// Timing of a cluster. All values except the last must be equal on every node.
 ///

@@ -1,8 +1,8 @@
 package org.bellwether.node.config;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import org.bellwether.api.Limits;
+import org.bellwether.store.NodeLimits;
 
 /// Settings for checkpoints, the kept part of the log, snapshots, checksums and upgrades. They may differ
 /// between nodes.

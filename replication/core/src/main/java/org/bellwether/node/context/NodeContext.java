@@ -5,7 +5,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.ProgramRunner;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.loop.Pauses;
@@ -14,6 +13,7 @@ import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableCorruption;
+import org.bellwether.store.ProgramRunner;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 

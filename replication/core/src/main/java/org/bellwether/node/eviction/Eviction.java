@@ -1,13 +1,13 @@
 package org.bellwether.node.eviction;
 
-import java.util.function.Consumer;
-import org.bellwether.machine.QuotaSizes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.function.Consumer;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Settings;
 import org.bellwether.machine.FinishedEntry;
 import org.bellwether.machine.Layers;
+import org.bellwether.machine.QuotaSizes;
 import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;

@@ -1,10 +1,7 @@
 package org.bellwether.node.eviction;
 
-import java.util.Objects;
-import org.bellwether.node.scans.EvictableKeys;
-import org.bellwether.store.ImportedRange;
-import org.bellwether.store.Quota;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bellwether.api.Setting;
@@ -13,6 +10,9 @@ import org.bellwether.api.Versioned;
 import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.views.StoredKey;
+import org.bellwether.node.scans.EvictableKeys;
+import org.bellwether.store.ImportedRange;
+import org.bellwether.store.Quota;
 import org.jspecify.annotations.Nullable;
 
 /// The settings that say when keys are evicted, and which.

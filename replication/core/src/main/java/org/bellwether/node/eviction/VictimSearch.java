@@ -1,6 +1,5 @@
 package org.bellwether.node.eviction;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -22,6 +21,7 @@ import org.bellwether.machine.views.StoredKey;
 import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the keys that a leader evicts next (ADR 23).

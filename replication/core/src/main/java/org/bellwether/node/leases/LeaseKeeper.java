@@ -1,6 +1,5 @@
 package org.bellwether.node.leases;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -12,6 +11,7 @@ import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Raft;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.LeaseTime;
 import org.jspecify.annotations.Nullable;

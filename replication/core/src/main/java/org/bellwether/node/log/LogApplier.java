@@ -1,6 +1,5 @@
 package org.bellwether.node.log;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -12,6 +11,7 @@ import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageCongestedException;
+import org.bellwether.store.NodeLimits;
 
 /// Applies entries from this node's own log to its tables: at the start, and after a repair. The loop runs
 /// other tasks between two portions. Congested tables are tried again.

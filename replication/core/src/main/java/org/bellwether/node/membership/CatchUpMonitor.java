@@ -1,16 +1,16 @@
 package org.bellwether.node.membership;
 
-import org.bellwether.store.NodeLimits;
 import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.CatchUp;
-import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.snapshots.SnapshotSource;
 import org.bellwether.raft.PeerReport;
 import org.bellwether.raft.Raft;
+import org.bellwether.store.ClusterEvent.Kind;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

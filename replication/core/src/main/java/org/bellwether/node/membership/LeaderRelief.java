@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
-import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Member;
 import org.bellwether.node.checksums.TableRepair;
@@ -12,6 +11,7 @@ import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.membership.SuccessorRanking.Demand;
 import org.bellwether.raft.Raft;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,10 +1,9 @@
 package org.bellwether.node.membership;
 
 import java.util.List;
-import org.bellwether.api.ClusterView;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.bellwether.store.ClusterEvent.Kind;
+import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -16,6 +15,7 @@ import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowStorage;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

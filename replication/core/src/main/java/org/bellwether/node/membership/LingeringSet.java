@@ -1,11 +1,11 @@
 package org.bellwether.node.membership;
 
-import org.bellwether.store.NodeLimits;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.bellwether.store.NodeLimits;
 
 /// The troubles of a node. Each ends only after it was absent for a while, so that events do not
 /// flicker.

@@ -1,6 +1,5 @@
 package org.bellwether.node.membership;
 
-import org.bellwether.api.ClusterView;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -8,7 +7,7 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.ClusterEvent.Kind;
+import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
@@ -30,6 +29,7 @@ import org.bellwether.raft.Event;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowStorage;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.jspecify.annotations.Nullable;
 
 /// Membership changes while this node leads, one at a time: those that callers requested, in order, then those

@@ -1,12 +1,12 @@
 package org.bellwether.node.membership;
 
-import org.bellwether.api.ClusterView.Peer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.bellwether.api.ClusterView.Peer;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.config.ClusterConfig;

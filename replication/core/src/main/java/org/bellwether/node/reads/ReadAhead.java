@@ -11,7 +11,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
-import org.bellwether.store.ReadCaller;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.Payload;
@@ -25,6 +24,7 @@ import org.bellwether.raft.Entry;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RequestPart;
 import org.bellwether.storage.RowStorage;
+import org.bellwether.store.ReadCaller;
 
 /// Keeps the loop from waiting for a slow disk under the tables. A thread of the storage reads the rows into memory
 /// first: for a read before it is answered, for an entry while it is on its way to the log. The loop still does

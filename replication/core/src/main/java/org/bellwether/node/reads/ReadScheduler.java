@@ -1,6 +1,5 @@
 package org.bellwether.node.reads;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,10 +12,8 @@ import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
-import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.machine.DryRun;
 import org.bellwether.machine.Machine;
@@ -28,10 +25,13 @@ import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.node.requests.TimeoutCheck;
-import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.TableCorruption;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.PatientCaller;
+import org.bellwether.store.ReadCaller;
 import org.jspecify.annotations.Nullable;
 
 /// Answers reads that need no more confirmation, but only a limited amount in one turn of the loop, so that

@@ -11,9 +11,7 @@ import java.util.function.IntSupplier;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
-import org.bellwether.store.ReadCaller;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.config.Slicing;
@@ -30,6 +28,8 @@ import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RequestPart;
 import org.bellwether.storage.RowStorage;
+import org.bellwether.store.PatientCaller;
+import org.bellwether.store.ReadCaller;
 import org.jspecify.annotations.Nullable;
 
 /// Handles reads from the caller to the outcome. Depending on the consistency, a read is answered

@@ -3,9 +3,9 @@ package org.bellwether.node.redelivery;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.bellwether.store.ClusterEvent;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.call.ReturnedJobs;
+import org.bellwether.store.ClusterEvent;
 import org.bellwether.transport.PeerMessage;
 
 /// Enters each return into the events of all nodes, and so into their logs. Returns that follow

@@ -1,6 +1,5 @@
 package org.bellwether.node.requests;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,7 +16,6 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.machine.Machine;
@@ -25,6 +23,8 @@ import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.requests.UnknownOutcomes.Cause;
 import org.bellwether.raft.Position;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,11 @@
 package org.bellwether.node.room;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.concurrent.atomic.AtomicReference;
-import org.bellwether.node.background.TableReader;
-import org.bellwether.api.Outcome;
 import java.time.Duration;
-import org.bellwether.store.ClusterEvent.Kind;
+import java.util.concurrent.atomic.AtomicReference;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
 import org.bellwether.checks.NodeIntegrity.TableState;
+import org.bellwether.node.background.TableReader;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
@@ -17,12 +14,15 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Restore;
 import org.bellwether.storage.StorageFullException;
+import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.DropPermit;
 import org.bellwether.transport.PeerMessage.DropRequest;
 import org.bellwether.transport.PeerMessage.TablesQuery;
 import org.bellwether.transport.PeerMessage.TablesReport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Decides whether a snapshot fits on this node's disk, and *drops* the tables if only they and the
 /// log are in its way (ADR 10).

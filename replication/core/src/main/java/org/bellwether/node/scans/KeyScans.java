@@ -1,6 +1,5 @@
 package org.bellwether.node.scans;
 
-import org.bellwether.node.background.TableReader;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,6 +17,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.background.BackgroundThread;
+import org.bellwether.node.background.TableReader;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.node.requests.TimeoutCheck;

@@ -1,6 +1,5 @@
 package org.bellwether.node.scans;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,9 +14,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
-import org.bellwether.store.Listing;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
@@ -28,6 +25,9 @@ import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.TimeoutCheck;
+import org.bellwether.store.Listing;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.PatientCaller;
 import org.jspecify.annotations.Nullable;
 
 /// The open listings of this node. Each has a view of its own, so that all its pages show the same moment.

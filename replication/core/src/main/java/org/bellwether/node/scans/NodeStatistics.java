@@ -1,8 +1,5 @@
 package org.bellwether.node.scans;
 
-import org.bellwether.store.KeyStatistics.QuotaUse;
-import org.bellwether.node.background.TableReader;
-import org.bellwether.api.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,15 +10,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.KeyStatistics;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.views.KeyWalk;
 import org.bellwether.node.background.BackgroundThread;
+import org.bellwether.node.background.TableReader;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.store.KeyStatistics;
+import org.bellwether.store.KeyStatistics.QuotaUse;
 import org.jspecify.annotations.Nullable;
 
 /// Implements [KeyStatistics] on the tables of a node.

@@ -1,6 +1,5 @@
 package org.bellwether.node.scans;
 
-import org.bellwether.node.background.TableReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,6 +11,7 @@ import org.bellwether.api.Result;
 import org.bellwether.machine.range.RangePage;
 import org.bellwether.machine.range.SortedKeys;
 import org.bellwether.node.background.BackgroundThread;
+import org.bellwether.node.background.TableReader;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingCall;

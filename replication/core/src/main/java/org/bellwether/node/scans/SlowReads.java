@@ -1,9 +1,6 @@
 package org.bellwether.node.scans;
 
 import java.time.Duration;
-import org.bellwether.store.Draft;
-import org.bellwether.store.NodeLimits;
-import org.bellwether.node.background.TableReader;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -19,6 +16,7 @@ import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.memory.Reservation;
 import org.bellwether.node.background.BackgroundThread;
+import org.bellwether.node.background.TableReader;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
@@ -27,6 +25,8 @@ import org.bellwether.node.requests.PendingRead;
 import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.storage.SnapshotStorage;
 import org.bellwether.storage.View;
+import org.bellwether.store.Draft;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Answers reads that take too long for the event loop, such as `HGETALL` of a million fields. Each runs in the background, on

@@ -1,19 +1,19 @@
 package org.bellwether.node.snapshots;
 
-import org.bellwether.store.NodeLimits;
-import org.bellwether.node.background.TableReader;
-import org.bellwether.api.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.bellwether.store.Backup;
+import org.bellwether.api.Outcome;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.background.BackgroundThread;
+import org.bellwether.node.background.TableReader;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.storage.TableChecksum;
 import org.bellwether.storage.TableCorruption;
 import org.bellwether.storage.TableFormat;
+import org.bellwether.store.Backup;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
 

@@ -1,23 +1,23 @@
 package org.bellwether.node.snapshots;
 
-import org.bellwether.node.background.TableReader;
-import org.bellwether.api.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
 import org.bellwether.api.Versioned;
 import org.bellwether.node.background.BackgroundThread;
+import org.bellwether.node.background.TableReader;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Event;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.Restore;
 import org.bellwether.storage.SliceDecoder;
 import org.bellwether.storage.SnapshotStorage;
 import org.bellwether.storage.StorageCongestedException;
-import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageFullException;
 import org.bellwether.storage.TableChecksum;
 import org.bellwether.transport.PeerMessage;

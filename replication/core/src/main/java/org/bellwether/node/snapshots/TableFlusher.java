@@ -1,10 +1,10 @@
 package org.bellwether.node.snapshots;
 
-import org.bellwether.node.background.TableReader;
-import org.bellwether.api.Outcome;
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.bellwether.api.Outcome;
 import org.bellwether.node.background.BackgroundThread;
+import org.bellwether.node.background.TableReader;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.storage.SnapshotStorage;

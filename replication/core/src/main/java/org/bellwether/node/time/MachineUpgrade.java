@@ -1,16 +1,5 @@
 package org.bellwether.node.time;
 
-import org.bellwether.api.NoteEdit;
-import org.bellwether.machine.Machine;
-import org.bellwether.machine.Payload;
-import org.bellwether.node.config.NodeSettings;
-import org.bellwether.node.context.NodeContext;
-import org.bellwether.node.requests.PendingCall;
-import org.bellwether.node.requests.PendingWrite;
-import org.bellwether.node.requests.TimeoutCheck;
-import org.bellwether.raft.Membership;
-import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,9 +10,20 @@ import java.util.function.Predicate;
 import org.bellwether.api.Command;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.Payload;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.TimeoutCheck;
+import org.bellwether.raft.Membership;
+import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Raises the cluster version. The leader appends a marker for it, so all nodes change at the same

@@ -1,9 +1,9 @@
 package org.bellwether.node.time;
 
+import org.bellwether.api.NodeId;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.raft.Raft;
-import org.bellwether.api.NodeId;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 

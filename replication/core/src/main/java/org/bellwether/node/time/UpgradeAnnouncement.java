@@ -1,10 +1,10 @@
 package org.bellwether.node.time;
 
-import org.bellwether.machine.Machine;
-import org.bellwether.storage.Stamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.regex.Pattern;
+import org.bellwether.machine.Machine;
+import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
 /// Says since when all voters have run a binary with a newer cluster version. The upgrade is finalized

@@ -1,6 +1,5 @@
 package org.bellwether.node.waits;
 
-import org.bellwether.store.NodeLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,10 +7,11 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
-import org.bellwether.store.WaitingCall;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.node.requests.RequestId;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitReply;

@@ -1,11 +1,11 @@
 package org.bellwether.node.waits;
 
-import org.bellwether.store.NodeLimits;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.store.NodeLimits;
 
 /// Tries each waiting call once in a dry run, after a linearizable read. That finds the errors of a call, and makes sure that an
 /// empty reply is not stale, without an entry in the log. All calls that begin at about the same time share the read.

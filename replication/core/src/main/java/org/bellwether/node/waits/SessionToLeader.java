@@ -1,6 +1,5 @@
 package org.bellwether.node.waits;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.SequencedSet;
 import org.bellwether.fields.NamedCall;
 import org.bellwether.node.requests.KnownLeader;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitRequest;
 

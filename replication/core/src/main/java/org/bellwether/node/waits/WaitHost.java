@@ -7,11 +7,11 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package org.bellwether.node.waits;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,10 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.store.WaitingCall;
 import org.bellwether.jobs.PopForm;
 import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.OpenEntry;
@@ -29,6 +26,9 @@ import org.bellwether.machine.scope.Poll;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.waits.QueuedCall.State;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.PatientCaller;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.transport.WaitReply;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package org.bellwether.node.waits;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.TreeSet;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Result;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.store.WaitingCall;
 
 /// All waiting calls of this node's clients: their memory and their timeouts.

@@ -1,6 +1,5 @@
 package org.bellwether.node.waits;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,6 +11,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Result;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.store.Wait;
 import org.bellwether.store.WaitingCall;
 import org.jspecify.annotations.Nullable;

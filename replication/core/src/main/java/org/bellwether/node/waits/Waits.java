@@ -1,6 +1,5 @@
 package org.bellwether.node.waits;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.bellwether.api.Consistency;
@@ -8,13 +7,14 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
-import org.bellwether.store.Wait;
-import org.bellwether.store.WaitingCall;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.writes.WaitingCalls;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.Wait;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package org.bellwether.node.watches;
 
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import org.bellwether.api.ChangesRead;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyRange;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
@@ -33,6 +31,8 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.TableCorruption;
+import org.bellwether.store.KeyValueStore;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Answers each [ChangesRead] from the history in this node's tables (ADR 27).

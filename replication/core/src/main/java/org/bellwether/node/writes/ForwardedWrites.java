@@ -1,13 +1,12 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.transport.Addressee;
-import org.bellwether.machine.Machine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
+import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.requests.KnownLeader;
@@ -16,6 +15,7 @@ import org.bellwether.node.requests.SentForward;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.Addressee;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Forward;
 

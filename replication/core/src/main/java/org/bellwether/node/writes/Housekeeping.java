@@ -1,7 +1,5 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.node.eviction.LogEnd;
-import org.bellwether.store.KeySelection;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
@@ -12,10 +10,12 @@ import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.views.StoredKey;
 import org.bellwether.node.eviction.Eviction;
+import org.bellwether.node.eviction.LogEnd;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.raft.Raft;
-import org.bellwether.storage.Stamp;
 import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.Stamp;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the entries that an executing leader needs for itself: markers, removals of expired keys,

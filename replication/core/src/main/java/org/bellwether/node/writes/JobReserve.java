@@ -1,19 +1,19 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.store.KeySelection;
-import org.bellwether.store.Quota;
-import java.util.Set;
-import java.util.HashMap;
-import java.util.Map;
-import org.bellwether.jobs.JobPayloads;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.bellwether.api.Setting;
+import org.bellwether.jobs.JobPayloads;
 import org.bellwether.machine.redelivery.WorkerSigns;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.request.RequestDescription;
+import org.bellwether.store.KeySelection;
+import org.bellwether.store.Quota;
 
 /// Lets workers drain a cluster or a quota that refuses other growth, without costing them a job (ADR 32). It
 /// lives for one term.

@@ -13,11 +13,9 @@ import java.util.function.Supplier;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.Machine;
@@ -29,6 +27,8 @@ import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.RandomSource;
 import org.bellwether.request.RequestPart;
 import org.bellwether.storage.Storage;
+import org.bellwether.store.KeyValueStore;
+import org.bellwether.store.PatientCaller;
 import org.jspecify.annotations.Nullable;
 
 /// Writes values above [Limits#valueBytesMax] as an [Upload]: a few pieces at a time, each a write of usual size, and then

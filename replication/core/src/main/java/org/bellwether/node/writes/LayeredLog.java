@@ -1,13 +1,12 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.machine.keyspace.Catalog;
-import org.bellwether.store.KeySelection;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.bellwether.machine.FinishedEntry;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.RowChanges;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.eviction.Eviction;
@@ -15,6 +14,7 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Storage;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// The entries that a leader appends in one term, each with its layer. It is the only way into the

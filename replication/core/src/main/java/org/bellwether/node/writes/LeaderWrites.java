@@ -1,12 +1,8 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.store.NodeLimits;
-import org.bellwether.api.Bytes;
-import org.bellwether.raft.Event;
-import org.bellwether.storage.Stamp;
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -16,10 +12,14 @@ import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.leases.LeaseKeeper;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RequestDescription;
+import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.transport.PeerMessage;
+import org.jspecify.annotations.Nullable;
 
 /// Decides when a leader turns the waiting writes into entries. It lives for one term.
 final class LeaderWrites implements WriteRole {

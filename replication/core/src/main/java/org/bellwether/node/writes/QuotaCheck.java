@@ -1,6 +1,5 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.machine.keyspace.QuotaMeter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -8,6 +7,7 @@ import java.util.Objects;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.machine.OpenEntry;
+import org.bellwether.machine.keyspace.QuotaMeter;
 import org.bellwether.machine.redelivery.WorkerSigns;
 import org.bellwether.node.eviction.Eviction;
 import org.bellwether.node.loop.Loop;

@@ -8,21 +8,21 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Consistency;
-import org.bellwether.store.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
-import org.bellwether.store.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
-import org.bellwether.store.WriteCaller;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.request.RequestPart;
+import org.bellwether.store.KeyValueStore;
+import org.bellwether.store.PatientCaller;
+import org.bellwether.store.ReadCaller;
+import org.bellwether.store.WriteCaller;
 import org.jspecify.annotations.Nullable;
 
 /// Completes a write that returns the key's value, such as `GETDEL`, if that value is large. The

@@ -1,6 +1,5 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,11 +11,12 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Sequence;
 import org.bellwether.api.StoreRequest;
-import org.bellwether.store.WaitingCall;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.request.RequestPart;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.WaitingCall;
 import org.bellwether.transport.PeerCodec;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.store.Quota;
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.store.Quota;
+import org.jspecify.annotations.Nullable;
 
 /// How far the writes of workers have taken the data beyond one limit; see [JobReserve].
 final class Shortage {

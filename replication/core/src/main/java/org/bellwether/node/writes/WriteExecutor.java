@@ -1,7 +1,5 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.store.Draft;
-import org.bellwether.store.NodeLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,6 +38,8 @@ import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
+import org.bellwether.store.Draft;
+import org.bellwether.store.NodeLimits;
 import org.bellwether.transport.Addressee;
 import org.bellwether.transport.PeerMessage.Forward;
 import org.jspecify.annotations.Nullable;

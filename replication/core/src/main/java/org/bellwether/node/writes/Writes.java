@@ -1,7 +1,5 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.api.Bytes;
-import org.bellwether.storage.Stamp;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -9,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -32,6 +31,7 @@ import org.bellwether.node.requests.Write;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
+import org.bellwether.storage.Stamp;
 import org.bellwether.transport.Addressee;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Forward;

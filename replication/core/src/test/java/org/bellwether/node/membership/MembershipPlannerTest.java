@@ -1,9 +1,5 @@
 package org.bellwether.node.membership;
 
-import org.bellwether.api.ClusterView.Trouble;
-import org.bellwether.api.ClusterView.Peer;
-import java.util.HashSet;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -13,10 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
+import org.bellwether.api.ClusterView.Peer;
+import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Command;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;

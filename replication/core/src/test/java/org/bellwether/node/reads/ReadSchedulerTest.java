@@ -1,6 +1,5 @@
 package org.bellwether.node.reads;
 
-import org.bellwether.store.NodeLimits;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,13 +19,14 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.store.PatientCaller;
 import org.bellwether.api.Read;
-import org.bellwether.store.ReadCaller;
 import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.storage.StorageException;
+import org.bellwether.store.NodeLimits;
+import org.bellwether.store.PatientCaller;
+import org.bellwether.store.ReadCaller;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

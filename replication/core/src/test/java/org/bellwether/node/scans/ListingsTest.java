@@ -1,9 +1,5 @@
 package org.bellwether.node.scans;
 
-import org.bellwether.api.KeyRange;
-import org.bellwether.api.RangeRead;
-import org.bellwether.api.Result;
-import org.bellwether.store.NodeLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -19,10 +15,12 @@ import java.util.UUID;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
-import org.bellwether.store.Listing;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.RangeRead;
+import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.Catalog;
@@ -37,6 +35,8 @@ import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.store.Listing;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,5 @@
 package org.bellwether.node.snapshots;
 
-import org.bellwether.api.Outcome;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -17,6 +16,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
 import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.context.PartContext;

@@ -1,5 +1,12 @@
 package org.bellwether.node.time;
 
+import static org.bellwether.node.LocalCluster.OLD_KEY;
+import static org.bellwether.node.LocalCluster.TIMEOUT;
+import static org.bellwether.node.time.MachineUpgradeTest.awaitVersion;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.nio.file.Path;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -7,19 +14,12 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.node.LocalCluster;
+import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.request.RulesVersion;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.bellwether.node.LocalCluster.OLD_KEY;
-import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.time.MachineUpgradeTest.awaitVersion;
-
-import org.bellwether.node.LocalCluster.RunningNode;
-import org.junit.jupiter.api.Test;
 
 /// A cluster whose version is below the floor serves once one entry has raised it.
 class FloorTest {

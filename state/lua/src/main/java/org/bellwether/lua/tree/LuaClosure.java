@@ -1,6 +1,5 @@
 package org.bellwether.lua.tree;
 
-import org.bellwether.lua.value.MemoryCount;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Arrays;
@@ -9,6 +8,7 @@ import org.bellwether.lua.value.LuaFunction;
 import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaTable;
 import org.bellwether.lua.value.LuaValues;
+import org.bellwether.lua.value.MemoryCount;
 import org.jspecify.annotations.Nullable;
 
 /// A function written in Lua, with the variables that it has captured.

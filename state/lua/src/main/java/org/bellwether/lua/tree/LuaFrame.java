@@ -1,9 +1,9 @@
 package org.bellwether.lua.tree;
 
-import org.bellwether.lua.value.MemoryCount;
 import org.bellwether.lua.value.CallFrame;
 import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaValues;
+import org.bellwether.lua.value.MemoryCount;
 import org.jspecify.annotations.Nullable;
 
 /// The variables of one call of a Lua function.

@@ -1,6 +1,5 @@
 package org.bellwether.machine.call;
 
-import org.bellwether.store.NodeLimits;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,6 +26,7 @@ import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.storage.StorageException;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Runs calls, timers, and the typed commands that work on trees, each in a [CommandScope] and

@@ -1,6 +1,5 @@
 package org.bellwether.machine.keyspace;
 
-import org.bellwether.store.ImportedRange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -20,6 +19,7 @@ import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.machine.rows.SettingsFields;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
+import org.bellwether.store.ImportedRange;
 import org.jspecify.annotations.Nullable;
 
 /// The row that says which *space* of rows each database uses, and counts the rows. `SWAPDB` exchanges two spaces, and

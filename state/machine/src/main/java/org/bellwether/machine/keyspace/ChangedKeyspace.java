@@ -1,8 +1,5 @@
 package org.bellwether.machine.keyspace;
 
-import org.bellwether.machine.tree.Tree;
-import org.bellwether.machine.tree.TreeBytes;
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +26,8 @@ import org.bellwether.machine.rows.CollectionRow;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.machine.tree.Block;
+import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.TreeBytes;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
@@ -36,6 +35,7 @@ import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
 import org.bellwether.storage.View;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// The keys with the changes of one entry. The tables stay unchanged.

@@ -5,8 +5,8 @@ import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.rows.RowKeys;
-import org.bellwether.storage.RowReader;
 import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.RowReader;
 import org.jspecify.annotations.Nullable;
 
 /// The pieces of an entry that is too large for one record of the log. Each waits in a row of its

@@ -1,7 +1,6 @@
 package org.bellwether.machine.keyspace;
 
 import org.bellwether.api.Bytes;
-import org.bellwether.store.HistoryState;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Setting;
@@ -12,6 +11,7 @@ import org.bellwether.machine.history.RouteKind;
 import org.bellwether.machine.history.SingleHistory;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
+import org.bellwether.store.HistoryState;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the history that begins for a request. The log carries the choice, so it is no rule.

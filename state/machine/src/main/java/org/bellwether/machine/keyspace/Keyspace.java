@@ -10,8 +10,8 @@ import org.bellwether.api.WatchEvent;
 import org.bellwether.machine.rows.CollectionRow;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.rows.RowKeys;
-import org.bellwether.storage.Stamp;
 import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of all databases at one moment of cluster time. Expired keys are absent, whether their rows were deleted or not.

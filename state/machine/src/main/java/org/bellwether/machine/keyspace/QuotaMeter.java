@@ -1,7 +1,7 @@
 package org.bellwether.machine.keyspace;
 
-import java.util.HashSet;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongFunction;

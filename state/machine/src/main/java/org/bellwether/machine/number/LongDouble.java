@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
-
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package org.bellwether.machine.redelivery;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -15,6 +14,7 @@ import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.TreeCursor;
 import org.bellwether.machine.tree.Work;
+import org.bellwether.store.NodeLimits;
 
 /// Copies of the elements that one write removes from queues, up to [NodeLimits#KEPT_POP_BYTES_MAX].
 final class RemovedElements {

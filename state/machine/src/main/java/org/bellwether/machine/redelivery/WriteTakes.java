@@ -1,6 +1,5 @@
 package org.bellwether.machine.redelivery;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +30,7 @@ import org.bellwether.machine.scope.Take;
 import org.bellwether.machine.scope.TakeListener;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.request.RequestPart;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the commands of one write, finds what they take from queues, and keeps the elements

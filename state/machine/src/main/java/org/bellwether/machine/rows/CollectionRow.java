@@ -1,15 +1,15 @@
 package org.bellwether.machine.rows;
 
-import java.util.function.LongFunction;
-import org.bellwether.machine.tree.TreeBytes;
-import java.util.function.ToLongFunction;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.TreeBytes;
 import org.jspecify.annotations.Nullable;
 
 /// The value in the row of a key that holds a collection; see `docs/formats.md`. Such a row has a negative

@@ -1,11 +1,10 @@
 package org.bellwether.machine.scope;
 
-import org.bellwether.machine.keyspace.ChangedKeyspace;
-import org.bellwether.machine.tree.TreeBytes;
 import java.util.Arrays;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.StagedBlocks;
 import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.Mutation;
@@ -15,6 +14,7 @@ import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.TreeBytes;
 import org.bellwether.machine.tree.TreeListener;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package org.bellwether.machine.tree;
 
-import java.util.ArrayList;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.bellwether.machine.tree.TreeShape.Growth;

@@ -1,8 +1,8 @@
 package org.bellwether.machine.tree;
 
-import java.util.LongSummaryStatistics;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.function.LongFunction;
 
 /// Measures the size of a [Tree] by reading a bounded number of its blocks. A small tree is read

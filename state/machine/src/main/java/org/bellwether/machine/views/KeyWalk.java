@@ -1,17 +1,17 @@
 package org.bellwether.machine.views;
 
-import java.util.function.LongFunction;
-import org.bellwether.machine.rows.CollectionRow;
-import org.bellwether.machine.tree.Block;
-import java.util.function.ToLongFunction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.TraitsRow;
+import org.bellwether.machine.rows.CollectionRow;
 import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.tree.Block;
 import org.jspecify.annotations.Nullable;
 
 /// Goes through the keys with some prefixes, in slices. Each slice may come from another view.

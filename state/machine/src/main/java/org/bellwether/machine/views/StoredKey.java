@@ -2,7 +2,6 @@ package org.bellwether.machine.views;
 
 import java.util.function.ToLongFunction;
 import org.bellwether.api.Bytes;
-import org.bellwether.store.KeyStatistics.KeySize;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.Catalog;
@@ -13,6 +12,7 @@ import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
+import org.bellwether.store.KeyStatistics.KeySize;
 import org.jspecify.annotations.Nullable;
 
 /// A key without its value.

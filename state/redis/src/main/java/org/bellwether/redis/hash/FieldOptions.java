@@ -1,9 +1,9 @@
 package org.bellwether.redis.hash;
 
 import java.util.Locale;
+import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.hash.FieldExpiryCommands.DateCondition;
 import org.bellwether.redis.hash.FieldExpiryCommands.TimeForm;
-import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 

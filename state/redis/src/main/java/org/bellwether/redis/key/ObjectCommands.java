@@ -1,11 +1,11 @@
 package org.bellwether.redis.key;
 
-import org.bellwether.api.Read;
 import static org.bellwether.redis.command.CommandFlag.READONLY;
 import static org.bellwether.redis.command.Family.KEY;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.machine.number.Integers;
 import org.bellwether.redis.command.CommandDefinition;

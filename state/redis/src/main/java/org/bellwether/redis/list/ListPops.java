@@ -1,6 +1,5 @@
 package org.bellwether.redis.list;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.keyspace.TakenElements;
@@ -10,6 +9,7 @@ import org.bellwether.redis.collection.BlockingTimeout;
 import org.bellwether.redis.collection.MultiPop;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.store.NodeLimits;
 
 /// The commands that take elements from an end of a list. The blocking ones write no reply if
 /// they find none.

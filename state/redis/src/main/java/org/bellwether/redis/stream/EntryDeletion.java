@@ -6,11 +6,11 @@ import static org.bellwether.redis.command.Family.STREAM;
 import static org.bellwether.redis.command.KeyFlag.DELETE;
 import static org.bellwether.redis.command.KeyFlag.RW;
 import static org.bellwether.redis.command.KeyFlag.UPDATE;
-import org.bellwether.redis.stream.StreamKeys.Span;
 
 import java.util.List;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
+import org.bellwether.redis.stream.StreamKeys.Span;
 import org.bellwether.redis.toolkit.CommandError;
 
 /// `XDELEX` and `XACKDEL`, which delete entries with regard to the groups that use them.

@@ -1,8 +1,8 @@
 package org.bellwether.redis.stream;
 
-import org.bellwether.redis.stream.StreamKeys.Span;
 import org.bellwether.machine.tree.TreeCursor;
 import org.bellwether.redis.command.Invocation;
+import org.bellwether.redis.stream.StreamKeys.Span;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of replies that contain entries.

@@ -1,8 +1,8 @@
 package org.bellwether.redis.stream;
 
 import org.bellwether.redis.command.Invocation;
-import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.stream.StreamKeys.Span;
+import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the IDs among the arguments of stream commands, and makes the errors that quote arguments.

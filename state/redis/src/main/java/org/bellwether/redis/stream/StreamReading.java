@@ -1,6 +1,5 @@
 package org.bellwether.redis.stream;
 
-import org.bellwether.store.NodeLimits;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -10,6 +9,7 @@ import org.bellwether.redis.stream.ConsumerGroup.Delivery;
 import org.bellwether.redis.stream.StreamKeys.Span;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// One run of `XREAD` or `XREADGROUP`. If it would wait, it changes nothing.

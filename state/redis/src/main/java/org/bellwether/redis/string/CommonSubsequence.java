@@ -1,6 +1,5 @@
 package org.bellwether.redis.string;
 
-import org.bellwether.store.NodeLimits;
 import java.util.BitSet;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.StringValue;
@@ -8,6 +7,7 @@ import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.redis.command.CallReply;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.store.NodeLimits;
 
 /// `LCS`: the longest common subsequence of two strings, by dynamic programming (Wagner and Fischer 1974).
 final class CommonSubsequence {

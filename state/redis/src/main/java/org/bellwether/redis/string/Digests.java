@@ -1,7 +1,7 @@
 package org.bellwether.redis.string;
 
-import java.util.HexFormat;
 import com.dynatrace.hash4j.hashing.Hashing;
+import java.util.HexFormat;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.Arguments;

@@ -1,14 +1,14 @@
 package org.bellwether.redis.toolkit;
 
-import org.bellwether.store.NodeLimits;
-import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.number.Integers;
+import org.bellwether.store.NodeLimits;
 
 /// The arguments of a command. As in Redis, index 0 is the command's name, so arities and key
 /// positions are those of its documentation.

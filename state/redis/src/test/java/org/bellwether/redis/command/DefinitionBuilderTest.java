@@ -1,6 +1,5 @@
 package org.bellwether.redis.command;
 
-import org.bellwether.machine.LeadingMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -8,6 +7,7 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
+import org.bellwether.machine.LeadingMachine;
 import org.bellwether.machine.Machine;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;

@@ -1,7 +1,5 @@
 package org.bellwether.redis.hash;
 
-import org.bellwether.machine.LeadingMachine;
-import org.bellwether.redis.EventNames;
 import static org.bellwether.machine.LeadingMachine.START_MILLIS;
 import static org.bellwether.redis.Calls.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +12,8 @@ import java.util.SplittableRandom;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Expiry;
+import org.bellwether.machine.LeadingMachine;
+import org.bellwether.redis.EventNames;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,6 +1,5 @@
 package org.bellwether.redis.hash;
 
-import org.bellwether.machine.LeadingMachine;
 import static org.bellwether.redis.Calls.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.TreeMap;
+import org.bellwether.machine.LeadingMachine;
 import org.junit.jupiter.api.Test;
 
 /// Scans and random choice, which hashes and sets share.

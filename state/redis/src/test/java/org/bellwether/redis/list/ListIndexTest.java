@@ -1,6 +1,5 @@
 package org.bellwether.redis.list;
 
-import org.bellwether.machine.LeadingMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,11 +11,12 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.store.Draft;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
+import org.bellwether.machine.LeadingMachine;
 import org.bellwether.redis.Calls;
+import org.bellwether.store.Draft;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

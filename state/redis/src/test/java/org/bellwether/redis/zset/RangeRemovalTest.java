@@ -1,7 +1,5 @@
 package org.bellwether.redis.zset;
 
-import org.bellwether.machine.LeadingMachine;
-import org.bellwether.redis.EventNames;
 import static org.bellwether.redis.Calls.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,6 +11,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.machine.LeadingMachine;
+import org.bellwether.redis.EventNames;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

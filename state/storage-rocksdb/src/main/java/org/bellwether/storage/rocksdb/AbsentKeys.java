@@ -1,9 +1,9 @@
 package org.bellwether.storage.rocksdb;
 
 import java.util.Arrays;
-import org.bellwether.storage.RowStorage.Change;
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;

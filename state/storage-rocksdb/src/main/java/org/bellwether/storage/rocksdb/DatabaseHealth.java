@@ -1,12 +1,12 @@
 package org.bellwether.storage.rocksdb;
 
 import java.util.function.BooleanSupplier;
-import org.bellwether.storage.TableCorruption.Severity;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageBehindException;
 import org.bellwether.storage.StorageCongestedException;
-import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.StorageFullException;
+import org.bellwether.storage.TableCorruption.Severity;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;

@@ -1,6 +1,5 @@
 package org.bellwether.storage.rocksdb;
 
-import org.bellwether.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +9,9 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.disk.Directories;
 import org.bellwether.storage.CommitMetadata;
-import org.bellwether.storage.Restore;
 import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.Restore;
+import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.Options;

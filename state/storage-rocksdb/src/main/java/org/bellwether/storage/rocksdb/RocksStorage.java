@@ -1,6 +1,5 @@
 package org.bellwether.storage.rocksdb;
 
-import org.bellwether.storage.TableSpace;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -23,6 +22,7 @@ import org.bellwether.storage.StorageException;
 import org.bellwether.storage.StorageFullException;
 import org.bellwether.storage.SyncedLog;
 import org.bellwether.storage.TableCorruption;
+import org.bellwether.storage.TableSpace;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;

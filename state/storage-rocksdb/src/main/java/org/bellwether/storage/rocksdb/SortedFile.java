@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
-import org.rocksdb.Options;
 import org.bellwether.storage.View;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 

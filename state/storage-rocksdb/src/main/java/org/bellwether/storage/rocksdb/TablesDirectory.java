@@ -1,7 +1,5 @@
 package org.bellwether.storage.rocksdb;
 
-import org.bellwether.storage.DropMark;
-import org.bellwether.storage.StorageFullException;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.File;
@@ -15,11 +13,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
-import org.bellwether.disk.Disk.DiskFullException;
-import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.disk.Directories;
+import org.bellwether.disk.DirectoryDisk;
+import org.bellwether.disk.Disk.DiskFullException;
 import org.bellwether.storage.CorruptStorageException;
+import org.bellwether.storage.DropMark;
 import org.bellwether.storage.StorageException;
+import org.bellwether.storage.StorageFullException;
 import org.jspecify.annotations.Nullable;
 
 /// The directory of the tables. It contains databases `state-N`, and a file `active` with the number of the current one.

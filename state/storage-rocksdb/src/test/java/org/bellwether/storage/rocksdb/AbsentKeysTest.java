@@ -1,15 +1,12 @@
 package org.bellwether.storage.rocksdb;
 
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Test;
-import java.util.SplittableRandom;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
@@ -17,6 +14,9 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.TestCommits;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Lookups in vain make the storage build filters of its keys, while it is written.
 class AbsentKeysTest {

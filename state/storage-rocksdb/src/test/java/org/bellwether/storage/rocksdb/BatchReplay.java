@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
-import org.bellwether.storage.Storage;
 import org.bellwether.storage.RowStorage.Change;
+import org.bellwether.storage.Storage;
 import org.bellwether.storage.TestCommits;
 
 /// A log whose entries are computed from their index, so that any state can be compared with a replay up to its

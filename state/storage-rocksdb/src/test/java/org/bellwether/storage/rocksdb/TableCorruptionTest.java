@@ -1,9 +1,5 @@
 package org.bellwether.storage.rocksdb;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.bellwether.storage.TableCorruption.Severity;
-import org.bellwether.storage.TableCorruption;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -22,19 +18,23 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.StorageCongestedException;
-import org.bellwether.storage.CorruptStorageException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.SyncedLog;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.storage.TableCorruption;
+import org.bellwether.storage.TableCorruption.Severity;
 import org.bellwether.storage.TestCommits;
 import org.bellwether.storage.View;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
 /// One bit of a table file has changed. Newer rows in memory follow after it; they must not be returned as if they
