@@ -149,7 +149,7 @@ class SharingGuideTest {
         assertEquals("OK", asSidekiq("flushdb"));
         var restore = cluster.block(PAGE, "sh", "bell restore").strip()
                 .replace("/var/lib/backups", backups.toString())
-                .replace("10m ago", before.toString());
+                .replace("\"10m ago\"", before.toString());
         Await.until("a backup of that time", () -> cluster
                 .type(1, restore.replace("--flush", "--prefix none") + " 2>&1 || true")
                 .contains("has no key"));
