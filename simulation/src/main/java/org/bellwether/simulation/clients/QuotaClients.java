@@ -137,8 +137,15 @@ public final class QuotaClients {
                 world.violated("an import has locked out a write to other keys: " + command);
         } else if (why instanceof Refusal.StorageFull(var what) && what.contains("quota")) {
             world.counts().count(FaultCounts.Kind.OVER_QUOTA);
-            if (command.onlyRemoves()) world.violated("a quota has refused " + command);
+            if (command.onlyRemoves() && !changesDatabase(command))
+                world.violated("a quota has refused " + command);
         }
+    }
+
+    /// These commands add nothing to the disk, but can add to a database.
+    private static boolean changesDatabase(Command.Plain command) {
+        return command instanceof Command.DefinedCall(var call)
+                && List.of("MOVE", "SWAPDB").contains(call.signature().toString());
     }
 
     private void recount(SimulatedNode node, KeyValueStore store) {
