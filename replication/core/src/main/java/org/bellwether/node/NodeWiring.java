@@ -1,5 +1,6 @@
 package org.bellwether.node;
 
+import org.bellwether.store.KeySelection;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -299,8 +300,8 @@ final class NodeWiring {
             return writes.hasEntryUnderWay();
         }
 
-        void workerRefused() {
-            redelivery.announceRefusal();
+        void workerRefused(KeySelection full) {
+            redelivery.announceRefusal(full);
         }
 
         void popExceededLimit() {

@@ -76,7 +76,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 case PeerMessage.LateJobs jobs -> redelivery.lateReturns().received(jobs);
                 case PeerMessage.Stopping _ -> redelivery.failures().stops(from);
                 case PeerMessage.RequestDropped _ -> redelivery.failures().noteFailure();
-                case PeerMessage.WorkerRefused _ -> redelivery.onWorkerRefused();
+                case PeerMessage.WorkerRefused(var full) -> redelivery.onWorkerRefused(full);
                 case PeerMessage.LateForward late -> writes.received(from, late);
                 case PeerMessage.WantedWrites wanted -> writes.received(from, wanted);
                 case PeerMessage.Strained _ -> driver.strain().warnedBy(driver.raft(), from);

@@ -1,5 +1,6 @@
 package org.bellwether.transport;
 
+import org.bellwether.store.KeySelection;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -256,7 +257,8 @@ public final class PeerCodec {
             case PeerMessage.PlannedStop(boolean isConsent) ->
                 finish(begin(32).u8(PLANNED_STOP).bool(isConsent), List.of());
             case PeerMessage.Stopping _ -> finish(begin(32).u8(STOPPING), List.of());
-            case PeerMessage.WorkerRefused _ -> finish(begin(32).u8(WORKER_REFUSED), List.of());
+            case PeerMessage.WorkerRefused(var full) -> finish(begin(32 + full.prefix().length())
+                    .u8(WORKER_REFUSED).i32(full.database()).bytes(full.prefix()), List.of());
             case PeerMessage.RequestDropped _ -> finish(begin(32).u8(REQUEST_DROPPED), List.of());
             case PeerMessage.Strained _ -> finish(begin(32).u8(STRAINED), List.of());
             case PeerMessage.Report(int versionMax, var newest) -> {
@@ -456,7 +458,10 @@ public final class PeerCodec {
             case LINK_RENEWED -> new PeerMessage.LinkRenewed();
             case PLANNED_STOP -> new PeerMessage.PlannedStop(in.bool());
             case STOPPING -> new PeerMessage.Stopping();
-            case WORKER_REFUSED -> new PeerMessage.WorkerRefused();
+            case WORKER_REFUSED -> {
+                int database = in.i32();
+                yield new PeerMessage.WorkerRefused(new KeySelection(in.bytes(), database));
+            }
             case REQUEST_DROPPED -> new PeerMessage.RequestDropped();
             case STRAINED -> new PeerMessage.Strained();
             case KEYS_READ -> new PeerMessage.KeysRead(readPayload(in, payloads));

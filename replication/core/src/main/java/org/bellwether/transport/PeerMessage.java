@@ -1,5 +1,6 @@
 package org.bellwether.transport;
 
+import org.bellwether.store.KeySelection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -342,7 +343,10 @@ public sealed interface PeerMessage {
     record RequestDropped() implements PeerMessage {}
 
     /// The leader has had no space for a write with which a worker may secure its job.
-    record WorkerRefused() implements PeerMessage {
+    ///
+    /// @param full where a push of unknown origin was refused; all keys if the write can be
+    ///             about any job
+    record WorkerRefused(KeySelection full) implements PeerMessage {
         @Override
         public int firstVersion() {
             return RulesVersion.V10;

@@ -1,5 +1,6 @@
 package org.bellwether.transport;
 
+import org.bellwether.store.KeySelection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,7 +133,7 @@ final class RandomMessages {
         all.add(new PeerMessage.LinkRenewed());
         all.add(new PeerMessage.PlannedStop(random.nextBoolean()));
         all.add(new PeerMessage.RequestDropped());
-        all.add(new PeerMessage.WorkerRefused());
+        all.add(new PeerMessage.WorkerRefused(new KeySelection(Bytes.utf8("bull:"), 2)));
         all.add(new PeerMessage.Health(0, false, false, random.nextBoolean(), true));
         all.add(new PeerMessage.SnapshotDeclined(random.nextLong()));
         all.add(new PeerMessage.DropRequest(random.nextLong()));

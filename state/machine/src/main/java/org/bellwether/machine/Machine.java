@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import org.bellwether.machine.rows.Location;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -291,6 +292,11 @@ public final class Machine implements ChangeFeed {
     /// See [KeptPops#isOfLists].
     public boolean isPopOfLists(PopId id) {
         return KeptPops.isOfLists(applied, id);
+    }
+
+    /// See [KeptPops#queuesOf].
+    public List<Location> queuesOfPop(PopId id) {
+        return KeptPops.queuesOf(applied, id);
     }
 
     /// See [HistoryPage#read].

@@ -1,5 +1,7 @@
 package org.bellwether.node.redelivery;
 
+import org.bellwether.store.KeySelection;
+import org.bellwether.store.Quota;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -336,16 +338,28 @@ public final class Redelivery implements PopTracker {
     }
 
     /// Tells all nodes that this leader refuses a write with which a worker may secure its job.
-    public void announceRefusal() {
+    public void announceRefusal(KeySelection full) {
         if (parts.machine().catalog().kept().pops() == 0) return;
-        parts.tellPeers(new PeerMessage.WorkerRefused());
-        onWorkerRefused();
+        parts.tellPeers(new PeerMessage.WorkerRefused(full));
+        onWorkerRefused(full);
     }
 
     /// Any client that needs such writes may drop its job, and then pop the next one.
-    public void onWorkerRefused() {
-        Stream.concat(inDoubt.stream(), sent.stream()).filter(PopDelivery::needsFurtherRequests)
+    public void onWorkerRefused(KeySelection full) {
+        Stream.concat(inDoubt.stream(), sent.stream())
+                .filter(pop -> pop.needsFurtherRequests() && mayPushInto(full, pop))
                 .toList().forEach(pop -> returnSent(pop, ReturnCause.NO_SPACE));
+    }
+
+    /// A job stays in its database, and in the quota of its queue. Without one, it may be pushed
+    /// under any prefix.
+    private boolean mayPushInto(KeySelection full, PopDelivery pop) {
+        if (full.isAll()) return true;
+        var quotas = Quota.allIn(machine().catalog().settings());
+        return machine().queuesOfPop(pop.id).stream()
+                .filter(queue -> full.reaches(queue.database()))
+                .anyMatch(queue -> queue.key().startsWith(full.prefix()) || quotas.stream()
+                        .noneMatch(quota -> quota.keys().contains(queue.database(), queue.key())));
     }
 
     public void start() {

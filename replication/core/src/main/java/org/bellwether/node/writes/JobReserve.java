@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.api.Bytes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -157,7 +158,11 @@ final class JobReserve {
         // The shortage can begin while a slow write runs.
         if (write.inspectsSteps() ? write.isOfWorker(takenIds::contains) : isShort || !hasRoom)
             onWorkerRefused(shortage);
-        else if (isInDoubt(shortage) && write.addsElements()) parts.onWorkerRefused().run();
+        else if (isInDoubt(shortage) && write.addsElements())
+            parts.onWorkerRefused()
+                    .accept(new KeySelection(
+                            shortage.quota == null ? Bytes.EMPTY : shortage.quota.keys().prefix(),
+                            write.databaseOfElements()));
     }
 
     /// Called before a write is refused that may be a worker's.
@@ -167,7 +172,7 @@ final class JobReserve {
 
     private void onWorkerRefused(Shortage shortage) {
         shortage.onWorkerRefused();
-        parts.onWorkerRefused().run();
+        parts.onWorkerRefused().accept(KeySelection.ALL);
     }
 
     /// Whether a write that has not run may be a worker's.

@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.store.KeySelection;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
@@ -143,7 +144,7 @@ final class LeaderWrites implements WriteRole {
         if (storage.isCongested()) {
             // The writes wait until the storage has caught up, which a full one cannot do.
             if (!storage.isFull() || inbox.isEmpty()) return;
-            parts.onWorkerRefused().run();
+            parts.onWorkerRefused().accept(KeySelection.ALL);
             inbox.answerAll(STORAGE_FULL);
         } else if (term.acceptsWrites(raft) && !term.pausesForLearner() && !pace.isFilling(raft)
                 && stages.appended.work() < NodeLimits.APPENDED_WORK_BYTES) {

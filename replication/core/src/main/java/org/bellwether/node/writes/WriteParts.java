@@ -1,5 +1,7 @@
 package org.bellwether.node.writes;
 
+import java.util.function.Consumer;
+import org.bellwether.store.KeySelection;
 import java.util.function.Supplier;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.Machine;
@@ -21,12 +23,13 @@ import org.bellwether.transport.Transport;
 
 /// The parts of the node with which the write path works.
 ///
-/// @param onWorkerRefused runs before a write that may secure a job is refused for lack of space
+/// @param onWorkerRefused runs before a write that may secure a job is refused for lack of space;
+///                        see [PeerMessage.WorkerRefused]
 public record WriteParts(NodeSettings settings, Platform platform, LocalState state,
         Transport transport, WriteOrder order, NodeContext context, EventLog events,
         ClusterMonitor cluster, Slicing slicing, LeaderReads reads, WriteSafeguards safeguards,
         SentRequests sent, UnknownOutcomes unknown, Eviction eviction,
-        QueueMonitor queues, Supplier<WaitingCalls> waits, Runnable onWorkerRefused) {
+        QueueMonitor queues, Supplier<WaitingCalls> waits, Consumer<KeySelection> onWorkerRefused) {
     Limits limits() {
         return settings.limits();
     }

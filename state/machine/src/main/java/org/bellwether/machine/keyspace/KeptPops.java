@@ -1,5 +1,6 @@
 package org.bellwether.machine.keyspace;
 
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,15 @@ public final class KeptPops {
         var value = new HiddenTree(keyspace, RowKeys.KEPT_POPS).tree.get(id.encode());
         return value != null && StoredPop.partsIn(value, false).stream()
                 .noneMatch(part -> part.origin() == Origin.SORTED_SET);
+    }
+
+    /// Returns the present names of the queues from which a kept pop has taken.
+    public static List<Location> queuesOf(Keyspace keyspace, PopId id) {
+        var value = new HiddenTree(keyspace, RowKeys.KEPT_POPS).tree.get(id.encode());
+        if (value == null) return List.of();
+        return StoredPop.partsIn(value, false).stream()
+                .map(part -> QueueRow.withSerial(keyspace, part.serial())).filter(Objects::nonNull)
+                .map(queue -> queue.locationIn(keyspace)).filter(Objects::nonNull).toList();
     }
 
     /// Returns a hash for each of the first elements of a kept pop, which also covers its queue's

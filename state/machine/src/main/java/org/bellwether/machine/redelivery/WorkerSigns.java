@@ -1,5 +1,6 @@
 package org.bellwether.machine.redelivery;
 
+import org.bellwether.store.KeySelection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -33,6 +34,7 @@ public final class WorkerSigns {
     private boolean hasTaken;
     private boolean isOfWorker;
     private boolean addsElements;
+    private int databaseOfElements;
 
     /// What the write has given to a client that drops its jobs if a later write is refused.
     public enum Jobs {
@@ -99,6 +101,11 @@ public final class WorkerSigns {
         return addsElements;
     }
 
+    /// Returns where the write [#addsElements]; [KeySelection#ANY_DATABASE] for several databases.
+    public int databaseOfElements() {
+        return databaseOfElements;
+    }
+
     void onTake(Jobs taken, List<Long> ids) {
         hasTaken = true;
         isOfWorker = true;
@@ -112,7 +119,11 @@ public final class WorkerSigns {
         if (call != null) followDramatiq(call);
         if (isOfWorker) return;
         var role = call == null ? QueueRole.NONE : calls.roleOf(call);
-        addsElements |= role.isAddition();
+        if (role.isAddition()) {
+            boolean isSame = !addsElements || databaseOfElements == step.database();
+            databaseOfElements = isSame ? step.database() : KeySelection.ANY_DATABASE;
+            addsElements = true;
+        }
         isOfWorker = movesJob(call, role)
                 || (call != null && role.isRemoval()
                         && WorkerKeys.includes(call.arguments().getFirst(), role));
