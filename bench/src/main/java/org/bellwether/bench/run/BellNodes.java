@@ -3,6 +3,7 @@ package org.bellwether.bench.run;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
@@ -18,7 +19,7 @@ final class BellNodes {
 
     private final Launcher launcher;
     private final Path bell;
-    private final Path directory;
+    private final List<Path> directories;
     private String memoryLimit;
     private final int http;
     private final int resp;
@@ -29,6 +30,7 @@ final class BellNodes {
     private IntFunction<List<String>> prefix = _ -> List.of();
     private @Nullable TlsLogin login;
     private boolean spreadsClients;
+    private DiskModel disks = DiskModel.SLEEP;
     private final List<Process> processes = new ArrayList<>();
 
     /// Builds the checkout if necessary, and starts nothing yet.
@@ -40,12 +42,18 @@ final class BellNodes {
         this.memoryLimit = memoryLimit;
         this.launcher = launcher;
         this.bell = checkout.resolve("bell");
-        this.directory = launcher.newDirectory();
+        this.directories = new ArrayList<>(Collections.nCopies(3, launcher.newDirectory()));
         this.http = launcher.newPorts();
         this.resp = launcher.newPorts();
         this.peer = launcher.newPorts();
         this.advertisedPeer = peer;
         launcher.run(bell, "version");
+    }
+
+    /// Chooses the disks of a deployed cluster. Called before it starts.
+    BellNodes on(DiskModel model) {
+        disks = model;
+        return this;
     }
 
     /// Puts a delay between the nodes. Called before they start.
@@ -68,8 +76,10 @@ final class BellNodes {
     }
 
     ServerGroup startDeployedWithoutTls(String name) {
-        var disk = new FsyncDelay(launcher, FsyncDelay.DEPLOYED);
-        addPrefix(_ -> disk.prefix());
+        var own = Stream.generate(() -> disks.create(launcher)).limit(3).toList();
+        for (int node = 0; node < 3; node++)
+            directories.set(node, own.get(node).directory());
+        addPrefix(node -> own.get(node).prefix());
         spreadsClients = true;
         startAll(name);
         admin("config", "redeliver-auto", "yes");
@@ -181,7 +191,7 @@ final class BellNodes {
     }
 
     Path dirOf(int node) {
-        return directory.resolve("n" + node);
+        return directories.get(node).resolve("n" + node);
     }
 
     int httpPort() {

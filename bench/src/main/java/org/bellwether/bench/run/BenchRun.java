@@ -76,6 +76,7 @@ public final class BenchRun {
             case REDIS -> new RedisComparison(options, launcher).measure(page);
             case SWEEP -> CommandSweep.measure(options, launcher, page);
             case JOBS -> ApplicationComparison.measure(options, launcher, page);
+            case DISKS -> QuickComparison.measureDisks(options, page);
             case GRPC -> GrpcComparison.measure(options, launcher, page);
             case IMPORT -> ImportBench.measure(options, launcher, page);
             case BACKLOG -> BacklogBench.measure(options, launcher, page);

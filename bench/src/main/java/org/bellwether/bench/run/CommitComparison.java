@@ -23,8 +23,10 @@ final class CommitComparison {
 
     /// Returns the report.
     String measure(Checkout other) throws IOException {
-        var theirNodes = new BellNodes(launcher, other.directory(), options.memoryLimit());
-        var ourNodes = new BellNodes(launcher, options.home(), options.memoryLimit());
+        var theirNodes = new BellNodes(launcher, other.directory(), options.memoryLimit())
+                .on(options.disks());
+        var ourNodes = new BellNodes(launcher, options.home(), options.memoryLimit())
+                .on(options.disks());
         var theirs = start(theirNodes, other.name(), List.of());
         var ours = start(ourNodes, "this checkout", options.setting());
         turns.run(ourNodes, theirNodes);

@@ -9,27 +9,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 
 /// Makes the disk of a program slower, through a library that is compiled from `fsync-delay.c`.
 final class FsyncDelay {
-    /// About what the network volume of a cloud adds to a local SSD.
-    static final Duration DEPLOYED = Duration.ofMillis(1);
-
     private final Path library;
     private final Path delayFile;
 
     FsyncDelay(Launcher launcher, Duration delay) {
-        var directory = launcher.newDirectory();
-        var source = directory.resolve("fsync-delay.c");
-        this.library = directory.resolve("fsync-delay.so");
-        this.delayFile = directory.resolve("delay");
-        try (var text = FsyncDelay.class.getResourceAsStream("/fsync-delay.c")) {
-            Files.copy(Objects.requireNonNull(text), source);
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
-        launcher.run("cc", "-O2", "-shared", "-fPIC", "-o", library, source);
+        this.library = launcher.compile("fsync-delay", "-shared", "-fPIC");
+        this.delayFile = library.resolveSibling("delay");
         set(delay);
     }
 

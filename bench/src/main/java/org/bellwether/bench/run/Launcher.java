@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -27,6 +29,7 @@ final class Launcher implements AutoCloseable {
 
     private final Path dir;
     private final List<Process> started = Collections.synchronizedList(new ArrayList<>());
+    private final List<Path> mountPoints = new CopyOnWriteArrayList<>();
     private final Thread onInterrupt = new Thread(this::cleanUp);
     /// Below the ports that the system gives to clients.
     private int nextPort = 21_000;
@@ -52,6 +55,25 @@ final class Launcher implements AutoCloseable {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
+    }
+
+    /// Returns a new directory, from which anything is unmounted at the end.
+    Path newMountPoint() {
+        mountPoints.add(newDirectory());
+        return mountPoints.getLast();
+    }
+
+    /// Compiles the resource `NAME.c` into a new directory, and returns the result.
+    Path compile(String name, String... options) {
+        var result = newDirectory().resolve(name);
+        var source = result.resolveSibling(name + ".c");
+        try (var text = Launcher.class.getResourceAsStream("/" + name + ".c")) {
+            Files.copy(Objects.requireNonNull(text), source);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        run("cc", "-O2", List.of(options), "-o", result, source);
+        return result;
     }
 
     /// Returns the first of four free ports.
@@ -157,6 +179,8 @@ final class Launcher implements AutoCloseable {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().onExit().join();
         }
+        for (var mounted : mountPoints.reversed())
+            start("umount", "--lazy", mounted).process().onExit().join();
         try (var files = Files.walk(dir)) {
             for (var file : files.sorted(Comparator.reverseOrder()).toList())
                 Files.delete(file);

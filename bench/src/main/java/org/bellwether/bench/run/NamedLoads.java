@@ -7,7 +7,7 @@ import java.util.List;
 /// The loads that `--loads` can name.
 final class NamedLoads {
     static final String NAME_PATTERN = "web|bullmq|sidekiq|reader"
-            + "|(set|get|hset|zadd|lpush|xadd|limiter)(-pipelined|-alone)?";
+            + "|(set|get|hset|zadd|lpush|xadd|limiter)(-pipelined|-ten|-alone)?";
 
     private NamedLoads() {}
 
@@ -25,6 +25,7 @@ final class NamedLoads {
             return new BullMqLoads(launcher, options.home()).both();
         var clients = RedisLoads.Clients.MANY;
         if (name.endsWith("-pipelined")) clients = RedisLoads.Clients.PIPELINED;
+        if (name.endsWith("-ten")) clients = RedisLoads.Clients.TEN;
         if (name.endsWith("-alone")) clients = RedisLoads.Clients.ONE;
         return List.of(switch (name.split("-", -1)[0]) {
             case "sidekiq" -> RedisLoads.sidekiq();

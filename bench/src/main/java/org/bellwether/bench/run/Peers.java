@@ -18,9 +18,16 @@ final class Peers {
     private static final String HOST = "127.0.0.1";
 
     private final Launcher launcher;
+    private final DiskModel disks;
 
     Peers(Launcher launcher) {
+        this(launcher, DiskModel.SLEEP);
+    }
+
+    /// @param disks those of a deployed Redis
+    Peers(Launcher launcher, DiskModel disks) {
         this.launcher = launcher;
+        this.disks = disks;
     }
 
     /// Returns the command that runs a class of the benchmarks.
@@ -49,17 +56,12 @@ final class Peers {
         var secure = List.of("--port", 0, "--tls-cert-file", certificate, "--tls-key-file", key,
                 "--tls-ca-cert-file", certificate, "--tls-auth-clients", "no", "--tls-replication",
                 "yes", "--user", TlsLogin.USER, "on", ">" + login.password(), "~*", "&*", "+@all");
-        var command = List.of(slowDisk(), redisCommand(program, sync), secure);
-        return primaryWithReplicas(name, _ -> command, login);
+        return primaryWithReplicas(name, disks, _ -> List.of(redisCommand(program, sync), secure),
+                login);
     }
 
     ServerGroup deployedRedisWithoutTls(String name, String program, String sync) {
-        var command = List.of(slowDisk(), redisCommand(program, sync));
-        return primaryWithReplicas(name, _ -> command, null);
-    }
-
-    private List<String> slowDisk() {
-        return new FsyncDelay(launcher, FsyncDelay.DEPLOYED).prefix();
+        return primaryWithReplicas(name, disks, _ -> redisCommand(program, sync), null);
     }
 
     private static List<String> redisCommand(String program, String sync) {
@@ -70,7 +72,7 @@ final class Peers {
     /// Redis with `appendfsync always`, and three Sentinels with Bellwether's election timeout.
     ServerGroup redisWithSentinels(String name, FsyncDelay primaryDisk) throws IOException {
         var command = redisCommand("redis-server", "always");
-        var servers = primaryWithReplicas(name,
+        var servers = primaryWithReplicas(name, DiskModel.LOCAL,
                 i -> i == 0 ? List.of(primaryDisk.prefix(), command) : command, null);
         int port = launcher.newPorts();
         for (int i = 0; i < 3; i++) {
@@ -95,14 +97,18 @@ final class Peers {
         return new ServerGroup(name, port, List.of(server.process()), false);
     }
 
-    private ServerGroup primaryWithReplicas(String name, IntFunction<List<?>> command,
+    private ServerGroup primaryWithReplicas(String name, DiskModel model,
+            IntFunction<List<?>> command,
             @Nullable TlsLogin login) {
         int port = launcher.newPorts();
         var processes = new ArrayList<Process>();
         for (int i = 0; i < 3; i++) {
             int own = port + i;
-            processes.add(launcher.start(command.apply(i), login == null ? "--port" : "--tls-port",
-                    own, "--bind", HOST, "--dir", launcher.newDirectory()).process());
+            var disk = model.create(launcher);
+            processes.add(launcher
+                    .start(disk.prefix(), command.apply(i), login == null ? "--port" : "--tls-port",
+                            own, "--bind", HOST, "--dir", disk.directory())
+                    .process());
             var first = i == 0
                     ? new String[]{"PING"}
                     : new String[]{"SLAVEOF", HOST, Integer.toString(port)};

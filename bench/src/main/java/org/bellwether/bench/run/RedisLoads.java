@@ -22,8 +22,9 @@ final class RedisLoads {
 
     /// How a single command is sent.
     enum Clients {
-        MANY("", CONNECTIONS, 1), PIPELINED(", pipelined", CONNECTIONS, 16), ONE(", one client", 1,
-                1);
+        MANY("", CONNECTIONS, 1), PIPELINED(", pipelined", CONNECTIONS, 16), TEN(", ten clients",
+                10, 1), ONE(", one client", 1,
+                        1);
 
         private final String label;
         private final int connections;

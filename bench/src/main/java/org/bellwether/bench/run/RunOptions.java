@@ -20,12 +20,14 @@ import org.jspecify.annotations.Nullable;
 /// @param loads   empty in a run of parts
 /// @param sweep   the cases of `--sweep`; empty in any other run
 /// @param setting the name and value of a cluster setting for this checkout; empty for none
+/// @param disks   for `--loads` and `--compare`
 /// @param turn    for how long one system gets one load
 /// @param keys    in the parts with much data
 /// @param dir     for the data of all servers, on the disk to be measured
 /// @param out     gets the page and the chart
 record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<String> loads,
-        List<SweepCase> sweep, List<String> setting, String memoryLimit, int rounds, Duration turn,
+        List<SweepCase> sweep, List<String> setting, DiskModel disks, String memoryLimit,
+        int rounds, Duration turn,
         int keys, Path dir, Path out) {
     static final String USAGE = """
             bench/run [--only PART,...] [--rounds 5] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
@@ -40,11 +42,13 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             It needs Linux, cc, openssl, redis-benchmark, and redis-server with TLS. Optional: valkey-server,
             etcd, strace, and node with npm for BullMQ and ioredis.
             The parts jobs and zones need Debian: they download Sidekiq, Celery and RQ from its unstable release.
+            The part disks needs root, FUSE, loop devices and mkfs.xfs.
 
-            bench/run --loads LOAD,... [--rounds 6] [--seconds 2] [--keys 100000] [--memory-limit 2g] [--dir DIR]
+            bench/run --loads LOAD,... [--rounds 6] [--seconds 2] [--keys 100000] [--memory-limit 2g] [--disk sleep] [--dir DIR]
 
             Prints throughput and latency beside those of Redis with `appendfsync always`, in a few minutes.
             Both run in the deployed setup of RESULTS.md, but without TLS, as for its web process.
+            --disk is one of its two slow disks, sleep or device, or local.
 
             bench/run --sweep NAME,... [--memory-limit 2g] [--dir DIR]
 
@@ -53,18 +57,18 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             zset, geo, stream, script and keyspace. The cases are in bench/src/main/resources/sweep.txt.
 
             bench/run --compare VERSION [--loads LOAD,...] [--rounds 6] [--seconds 2] [--keys 100000]
-                      [--memory-limit 2g] [--setting NAME=VALUE] [--dir DIR]
+                      [--memory-limit 2g] [--setting NAME=VALUE] [--disk sleep] [--dir DIR]
 
             Compares this checkout with another version by CPU time per request, in a few minutes.
             Both run in the deployed setup of RESULTS.md.
             Only this checkout gets the --setting, so `--compare .` measures what a setting costs.
             VERSION is a commit, or the directory of a checkout. A LOAD is web, bullmq, sidekiq, reader, or one of set,
-            get, hset, zadd, lpush, xadd and limiter, which may end in -pipelined or -alone (one client).
+            get, hset, zadd, lpush, xadd and limiter, which may end in -pipelined, -ten or -alone (ten clients, or one).
             The default is %s"""
             .formatted(Part.names(List.of(Part.values())), CommitComparison.USUAL_LOADS);
 
     enum Part {
-        JOBS, ZONES, FAILOVER, SLOWDISK, REDIS, SWEEP, GRPC, IMPORT, BACKLOG;
+        JOBS, DISKS, ZONES, FAILOVER, SLOWDISK, REDIS, SWEEP, GRPC, IMPORT, BACKLOG;
 
         /// Returns the value of `--only` for these parts.
         static String names(List<Part> parts) {
@@ -86,7 +90,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
     /// @throws IllegalArgumentException with a message for the user
     static RunOptions parse(Path home, List<String> arguments) throws IOException {
         boolean compares = arguments.contains("--compare") || arguments.contains("--loads");
-        var ofThisMode = compares ? "loads|memory-limit" : "only|out";
+        var ofThisMode = compares ? "loads|disk|memory-limit" : "only|out";
         if (arguments.contains("--compare")) ofThisMode += "|compare|setting";
         var known = arguments.contains("--sweep")
                 ? "sweep|memory-limit"
@@ -110,7 +114,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
                         ? loads(given.getOrDefault("--loads", CommitComparison.USUAL_LOADS))
                         : List.of(),
                 sweep == null ? List.of() : SweepCase.named(List.of(sweep.split(",", -1))),
-                setting(given.get("--setting")),
+                setting(given.get("--setting")), disks(given.getOrDefault("--disk", "sleep")),
                 given.getOrDefault("--memory-limit", BellNodes.DEPLOYED_MEMORY_LIMIT),
                 number(given, "--rounds", compares ? 6 : 5),
                 Duration.ofSeconds(number(given, "--seconds", 2)),
@@ -134,6 +138,12 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
         if (text == null) return List.of();
         if (text.indexOf('=') > 0) return List.of(text.split("=", 2));
         throw new IllegalArgumentException("--setting takes NAME=VALUE, not " + text);
+    }
+
+    private static DiskModel disks(String name) {
+        return Stream.of(DiskModel.values()).filter(model -> model.name().equalsIgnoreCase(name))
+                .findAny().orElseThrow(() -> new IllegalArgumentException(
+                        "--disk takes sleep, device or local, not " + name));
     }
 
     private static Set<Part> parts(String names) {
