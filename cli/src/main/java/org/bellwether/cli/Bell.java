@@ -13,6 +13,7 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.Output;
 import org.bellwether.cli.terminal.Printable;
+import org.bellwether.frontend.client.HttpClients;
 import org.bellwether.server.config.StartException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -42,6 +43,7 @@ final class Bell {
     public static void main(String... args) {
         System.setOut(Output.standard());
         int code = execute(args);
+        HttpClients.shutDownAll();
         // Threads of libraries may still run.
         System.exit(code);
     }

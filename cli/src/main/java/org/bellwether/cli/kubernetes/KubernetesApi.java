@@ -19,6 +19,7 @@ import org.bellwether.cli.login.LoginOptions;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.frontend.client.HttpClients;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes one kind of object in this pod's namespace, as the pod's service account. Each
@@ -39,8 +40,8 @@ final class KubernetesApi {
                 host.contains(":") ? "[" + host + "]" : host,
                 System.getenv().getOrDefault("KUBERNETES_SERVICE_PORT", "443"), group,
                 readAccount("namespace"), resource);
-        client = LoginOptions.trusting(ACCOUNT.resolve("ca.crt")).configure(HttpClient.newBuilder())
-                .version(HttpClient.Version.HTTP_1_1).build();
+        client = HttpClients.build(LoginOptions.trusting(ACCOUNT.resolve("ca.crt"))
+                .configure(HttpClient.newBuilder()).version(HttpClient.Version.HTTP_1_1));
     }
 
     /// Returns null if there is no such object.

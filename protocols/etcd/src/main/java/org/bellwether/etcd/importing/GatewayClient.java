@@ -21,6 +21,7 @@ import org.bellwether.etcd.proto.AuthenticateResponse;
 import org.bellwether.etcd.proto.UserRequest;
 import org.bellwether.etcd.rpc.JsonMessages;
 import org.bellwether.etcd.rpc.RpcError;
+import org.bellwether.frontend.client.HttpClients;
 import org.bellwether.frontend.tls.ClientTls;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,7 @@ public final class GatewayClient {
                 .connectTimeout(CONNECT_TIMEOUT);
         this.servers = List.copyOf(servers);
         this.scheme = tls == null ? "http://" : "https://";
-        this.http = (tls == null ? builder : tls.configure(builder)).build();
+        this.http = HttpClients.build(tls == null ? builder : tls.configure(builder));
         this.accounts = logins.stream().map(login -> UserRequest.newBuilder()
                 .setName(login.getKey()).setPassword(login.getValue()).build()).toList();
     }

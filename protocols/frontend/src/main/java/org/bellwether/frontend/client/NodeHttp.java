@@ -9,11 +9,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpTimeoutException;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.bellwether.api.Address;
 import org.bellwether.frontend.tls.ClientTls;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +30,17 @@ public final class NodeHttp implements AutoCloseable {
     private NodeHttp(@Nullable ClientTls tls, Duration connectTimeout, HttpClient.Builder builder) {
         this.tls = tls;
         builder.version(HttpClient.Version.HTTP_1_1).connectTimeout(connectTimeout);
-        this.client = (tls == null ? builder : tls.configure(builder)).build();
+        this.client = HttpClients.build(tls == null ? withoutTls(builder) : tls.configure(builder));
+    }
+
+    /// By default, a client loads all public CAs, which takes longer than a request.
+    private static HttpClient.Builder withoutTls(HttpClient.Builder builder) {
+        try {
+            return builder.sslContext(SSLContext.getInstance("TLS"))
+                    .sslParameters(new SSLParameters());
+        } catch (NoSuchAlgorithmException required) {
+            throw new IllegalStateException(required);
+        }
     }
 
     /// Returns a client that follows the JVM's proxy settings.
