@@ -269,9 +269,7 @@ public final class ImportWriter {
         boolean isStaged = !state.staged().isEmpty();
         // The number of a staged database would mean nothing to the operator.
         var what = isStaged ? command.nameAndKey() : command.toString();
-        return ImportException.refused("the cluster refuses "
-                + (unit.state == null ? what : "the new copy") + ": "
-                + refusal.replaceFirst("\\.$", "")).adding(advice.after(refusal, isStaged));
+        return advice.failure(unit.state == null ? what : "the new copy", refusal, isStaged);
     }
 
     private Batch batchOf(List<Unit> units, ImportState before) {

@@ -11,11 +11,13 @@ public enum RefusalAdvice {
             + " file or a running server needs no room for both. Or add --flush-first, which deletes"
             + " the old keys even if a command of the AOF then fails";
 
-    /// Returns the advice that follows a refusal.
+    /// Returns the failure for a refused command, with advice.
     ///
     /// @param isStaged whether the command belongs to a `StagedCopy`
-    String after(String refusal, boolean isStaged) {
-        return refusal.startsWith("OOM") ? ofSpace(refusal, isStaged) : ofCommand();
+    public ImportException failure(String what, String refusal, boolean isStaged) {
+        return ImportException
+                .refused("the cluster refuses " + what + ": " + refusal.replaceFirst("\\.$", ""))
+                .adding(refusal.startsWith("OOM") ? ofSpace(refusal, isStaged) : ofCommand());
     }
 
     private String ofSpace(String refusal, boolean isStaged) {

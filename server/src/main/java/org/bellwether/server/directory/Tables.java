@@ -32,7 +32,8 @@ public record Tables(Storage storage, @Nullable DirectoryDisk disk) implements A
         return open(dir.resolve(DIRECTORY), kind, RocksConfig.DEFAULT);
     }
 
-    static Tables open(Path directory, StorageKind kind, RocksConfig config) throws StartException {
+    public static Tables open(Path directory, StorageKind kind, RocksConfig config)
+            throws StartException {
         try {
             refuseOther(directory, kind);
             return switch (kind) {

@@ -67,7 +67,7 @@ final class FoundedTables {
                     storage.origin());
     }
 
-    private static void flush(Storage storage) {
+    static void flush(Storage storage) {
         try (var now = storage.view()) {
             storage.flush(now);
         }

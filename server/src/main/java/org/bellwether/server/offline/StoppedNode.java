@@ -103,6 +103,12 @@ public final class StoppedNode implements AutoCloseable {
                 new Machine(storage(), RedisCommands.ALL), through);
     }
 
+    /// Lets the log of a new cluster begin behind its tables, which must be durable.
+    void restartLog() throws IOException {
+        log.restart(new Position(Math.max(1, recovered.last().term()), storage().appliedIndex()),
+                recovered.memberships().getLast());
+    }
+
     /// Returns an upper limit for the bytes that the rest of the log adds to the files of the
     /// tables.
     long bytesToApply() throws IOException {

@@ -202,7 +202,7 @@ final class RedisVolume {
         if (source.endsWith(files.appendfilename()) && Files.size(source) == 0) return;
         try (var data = SavedData.open(source, staging)) {
             if (!source.equals(files.dump()) && files.aofLoadTruncated()) data.allowTornTail();
-            StagingNode.load(data, staged, config);
+            FirstImport.load(data, staged, config);
         }
     }
 

@@ -4,21 +4,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.archive.importing.ImportException;
-import org.bellwether.archive.importing.ImportOptions;
-import org.bellwether.archive.importing.ImportReporter;
-import org.bellwether.archive.importing.files.FileImport;
-import org.bellwether.archive.importing.files.SavedData;
 import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.cli.terminal.Printable;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.Server;
@@ -27,10 +20,8 @@ import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.directory.AccessFiles;
 import org.bellwether.server.directory.NodeDirectory;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Runs a node only for an import or an export. It listens on random loopback ports, so neither
+/// Runs a node only to load libraries, or for an export. It listens on random loopback ports, so neither
 /// applications nor health checks find it. It advertises its usual addresses, so its membership
 /// stays as it is.
 final class StagingNode {
@@ -43,19 +34,6 @@ final class StagingNode {
     }
 
     private StagingNode() {}
-
-    /// Returns when the node has stopped, and all of the data is durable in its directory.
-    ///
-    /// @param later the configuration with which the node will serve
-    /// @throws ImportException if the data cannot be imported
-    static void load(SavedData data, Path dir, ServerConfig later)
-            throws StartException, IOException {
-        var _ = run(later.withDir(dir), later.withAnyAddress().newNodeAddresses(), node -> {
-            var options = new ImportOptions(List.of(node), List.of(), false, false, dir);
-            FileImport.load(data, false, false, options, new ImportLog());
-            return data;
-        });
-    }
 
     /// Returns the task's result when the node has stopped.
     ///
@@ -104,24 +82,5 @@ final class StagingNode {
         var trust = ClientTls.trusting(access.authorities());
         return new Endpoint(resp, new Endpoint.Tls(trust.context(), ClientTls.SERVER_NAME),
                 new Endpoint.Account(ClusterSecurity.NODE_USER, Bytes.utf8(access.token())));
-    }
-
-    private static final class ImportLog implements ImportReporter {
-        private static final long PROGRESS_NANOS = Duration.ofSeconds(5).toNanos();
-
-        private final Logger log = LoggerFactory.getLogger("bell");
-        private long loggedNanos = System.nanoTime();
-
-        @Override
-        public void say(String line) {
-            log.info("{}", Printable.line(line));
-        }
-
-        @Override
-        public synchronized void progress(String text) {
-            if (System.nanoTime() - loggedNanos < PROGRESS_NANOS) return;
-            loggedNanos = System.nanoTime();
-            say(text);
-        }
     }
 }

@@ -1,6 +1,5 @@
 package org.bellwether.machine;
 
-import org.bellwether.machine.rows.Location;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -9,6 +8,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
+import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
@@ -33,6 +33,7 @@ import org.bellwether.machine.range.RangeIndex;
 import org.bellwether.machine.range.RangePage;
 import org.bellwether.machine.removals.HiddenChanges;
 import org.bellwether.machine.removals.RecentRemovals;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
@@ -205,6 +206,7 @@ public final class Machine implements ChangeFeed {
 
     private void commit(FinishedEntry entry) {
         boolean keepsRules = entry.rows().metadata().version() == version();
+        storage.setImporting(entry.catalog().settings().isImporting());
         entry.rows().commitTo(storage);
         if (keepsRules) applied.committed(entry.catalog());
         expiredKeys += entry.expiredKeys();
@@ -315,6 +317,20 @@ public final class Machine implements ChangeFeed {
         var start = startOn(layers, host.rows());
         return () -> new OpenEntry(start, stamp, write, host, heldBytesMax).watchingWith(layers)
                 .tolerating(unreadable);
+    }
+
+    /// Executes a write on the tables of a node that has no log for it, and applies it as the next entry.
+    public Outcome write(Command command, Stamp stamp, WriteLimits write, WriteHost host) {
+        var start = new RunningEntry.Start(host.rows(), catalog(), calls, limits,
+                reporter.interest());
+        var entry = new OpenEntry(start, stamp, write, host, heldBytesMax);
+        var outcome = entry.perform(command, (_, _) -> {
+            throw new IllegalArgumentException("a script needs a running node");
+        });
+        if (entry.hasChanged()) commit(entry.layer());
+        while (isSettling())
+            settle();
+        return outcome;
     }
 
     /// Returns the layer of a [marker][Payload#isMarker].

@@ -471,10 +471,14 @@ public final class OpenEntry {
         var mutations = journal.pieces();
         if (needsPieces() || !isSpoiled && keyspace.changedRows() > LAYER_ROWS_MAX)
             return new Executed(now, mutations, bytes(), null);
+        return new Executed(now, mutations, bytes(), layer());
+    }
+
+    /// Ends the entry, and returns its rows, however many they are.
+    FinishedEntry layer() {
         var rows = finalRows();
         host.budget().suspend();
-        return new Executed(now, mutations, bytes(),
-                FinishedEntry.of(before, rows, before.version(), isTick));
+        return FinishedEntry.of(before, rows, before.version(), isTick);
     }
 
     /// Returns the rows without those of a write that was taken back.

@@ -37,6 +37,11 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
+    public void setImporting(boolean isImporting) {
+        real.setImporting(isImporting);
+    }
+
+    @Override
     public void prefetch(List<Bytes> keys) {
         real.prefetch(keys);
     }

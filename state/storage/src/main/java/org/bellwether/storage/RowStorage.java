@@ -76,6 +76,9 @@ public interface RowStorage extends RowReader {
         return Long.MAX_VALUE;
     }
 
+    /// Says whether the next commits bring a copy of other data, whose new rows are not worth caching.
+    default void setImporting(boolean isImporting) {}
+
     /// Lets the account count the heap that this storage takes, and limit its cache.
     default void drawOn(MemoryAccount account) {}
 

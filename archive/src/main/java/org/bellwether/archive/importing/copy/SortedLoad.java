@@ -1,6 +1,7 @@
 package org.bellwether.archive.importing.copy;
 
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -50,10 +51,15 @@ public final class SortedLoad implements RdbFileReader.Visitor, AutoCloseable {
     /// @param onLoaded called for each key that was passed on
     public SortedLoad(ImportOptions options, Consumer<ImportedCommand> receiver, LongAdder readKeys,
             Runnable onLoaded) {
-        var spool = options.spool();
-        this.target = options.range() == null
+        this(options.spool(), options.range() == null
                 ? Target.EMPTY
-                : options.addsMissing() ? Target.KEPT : Target.REPLACED;
+                : options.addsMissing() ? Target.KEPT : Target.REPLACED, receiver, readKeys,
+                onLoaded);
+    }
+
+    public SortedLoad(Path spool, Target target, Consumer<ImportedCommand> receiver,
+            LongAdder readKeys, Runnable onLoaded) {
+        this.target = target;
         this.receiver = receiver;
         this.onLoaded = onLoaded;
         this.sort = new ExternalSort(spool, RUN_BYTES, spool.toFile().getUsableSpace() / DISK_SHARE,

@@ -15,6 +15,7 @@ import org.bellwether.archive.importing.SourceHistory;
 import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.importing.copy.CopyProgress;
 import org.bellwether.archive.importing.copy.ImportRun;
+import org.bellwether.archive.importing.copy.KeyRules;
 import org.bellwether.archive.importing.copy.ReplicatedCommand;
 import org.bellwether.archive.importing.copy.SortedLoad;
 import org.bellwether.archive.importing.copy.StagedCopy;
@@ -24,6 +25,8 @@ import org.bellwether.redis.dump.RdbFileReader;
 /// not fit changes nothing. Only the cluster can tell whether a command of an AOF succeeds, so all
 /// of them run in a [StagedCopy] before its old keys are deleted.
 public final class FileImport {
+    static final int REPORT_EVERY_KEYS = 10_000;
+
     private final SavedData data;
     private final ImportRun run;
     private final ImportClaim claim;
@@ -121,8 +124,7 @@ public final class FileImport {
             if (checked.flaws().isEmpty()
                     ? !loaded.equals(checked)
                     : loaded.records() != checked.records())
-                throw ImportException
-                        .refused("the " + data.name + " has changed while it was read");
+                throw data.changed();
             loader.copy.flush();
         }
         run.writer.drain();
@@ -144,8 +146,17 @@ public final class FileImport {
         claim.restart(loading, run.writer);
     }
 
+    /// Returns the writes for a command of an AOF that has passed the check.
+    static List<ImportedCommand> translate(int database, ReplicatedCommand command,
+            boolean isOfRedis7, KeyRules rules) {
+        if (command.isOfFunctions()) return List.of(command.asRepeatable());
+        // In a higher database, the check has allowed only commands without a key.
+        if (database >= Limits.DATABASES && command.name().equals("flushdb")) return List.of();
+        return command.translate(rules, isOfRedis7).stream()
+                .map(words -> new ImportedCommand(database % Limits.DATABASES, words)).toList();
+    }
+
     private final class Loader implements SavedDataReader.Receiver, AutoCloseable {
-        private static final int REPORT_EVERY_KEYS = 10_000;
 
         final SortedLoad copy;
         private final Consumer<ImportedCommand> target;
@@ -174,13 +185,7 @@ public final class FileImport {
         @Override
         public void onCommand(int database, ReplicatedCommand command, boolean isOfRedis7) {
             copy.flush();
-            if (command.isOfFunctions()) {
-                target.accept(command.asRepeatable());
-            } else if (database < Limits.DATABASES || !command.name().equals("flushdb")) {
-                // In a higher database, the check has allowed only commands without a key.
-                for (var words : command.translate(run.rules, isOfRedis7))
-                    target.accept(new ImportedCommand(database % Limits.DATABASES, words));
-            }
+            translate(database, command, isOfRedis7, run.rules).forEach(target);
         }
 
         @Override

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.archive.importing.ImportException;
 import org.bellwether.redis.toolkit.Words;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,10 @@ public final class SavedData implements AutoCloseable {
     /// that with `aof-load-truncated yes`.
     public void allowTornTail() {
         allowsTornTail = true;
+    }
+
+    ImportException changed() {
+        return ImportException.refused("the " + name + " has changed while it was read");
     }
 
     static String onlyOnePart(String file) {

@@ -13,8 +13,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Settings;
-import org.bellwether.api.Step;
-import org.bellwether.redis.command.PlanContext;
+import org.bellwether.redis.ImportedSteps;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.OutcomeErrors;
@@ -22,7 +21,6 @@ import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.resp.permissions.AccessRequirement;
-import org.bellwether.resp.session.Action;
 import org.bellwether.resp.session.RespRequest;
 import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.session.Session;
@@ -87,44 +85,11 @@ final class ImportCommands {
             var words = new byte[count][];
             for (int i = 0; i < count; i++)
                 words[i] = arguments.raw(at + 2 + i);
-            if (stepOf(session, database, Arguments.of(words)) instanceof Command.Plain step)
-                steps.add(step);
+            var step = ImportedSteps.of(database, session.clusterMillis(), Arguments.of(words));
+            if (step != null) steps.add(step);
             at += 2 + count;
         }
         request.write(new NoteEdit(Settings.IMPORT, arguments.bytes(2).toUtf8(),
                 arguments.bytes(3).toUtf8(), steps), Duration.ofSeconds(30), ReplyFormats.OK);
-    }
-
-    private static Step stepOf(Session session, int database, Arguments words) {
-        var table = session.server().commands().complete();
-        var command = table.find(words);
-        var refusal = table.refusal(command, words);
-        if (command == null || refusal != null) throw new CommandError(String.valueOf(refusal));
-        var planner = Action.plannerOf(command.actionFor(words));
-        if (planner == null) throw new CommandError("ERR '" + command.name() + "' changes no keys");
-        return planner.planInDatabase(new Context(database, session.clusterMillis()), words).step();
-    }
-
-    /// The source may flush and use databases, whatever this port allows.
-    private record Context(int database, long clusterMillis) implements PlanContext {
-        @Override
-        public long randomSeed() {
-            return 0;
-        }
-
-        @Override
-        public boolean isResp3() {
-            return false;
-        }
-
-        @Override
-        public boolean isOnClusterPort() {
-            return false;
-        }
-
-        @Override
-        public boolean allowsFlush() {
-            return true;
-        }
     }
 }

@@ -10,6 +10,7 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageBehindException;
+import org.bellwether.storage.StorageFullException;
 
 /// Applies committed entries that come from no log, such as those of a backup, to the tables of a
 /// node that is not running. It makes nothing durable.
@@ -49,6 +50,15 @@ public final class EntryReplay {
                 congestion.pause();
             }
         }
+    }
+
+    /// Waits while the storage is congested.
+    ///
+    /// @throws StorageFullException if it takes no more data
+    public void awaitRoom() throws IOException {
+        congestion.awaitEnd();
+        if (!storage.hasRoom())
+            throw new StorageFullException("the storage engine is out of space");
     }
 
     /// Changes the cluster's settings, as a further entry would.

@@ -1,9 +1,9 @@
 package org.bellwether.machine.keyspace;
 
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.bellwether.api.KeyEvent;

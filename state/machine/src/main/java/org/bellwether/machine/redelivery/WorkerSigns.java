@@ -1,6 +1,5 @@
 package org.bellwether.machine.redelivery;
 
-import org.bellwether.store.KeySelection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -12,6 +11,7 @@ import org.bellwether.jobs.QueueRole;
 import org.bellwether.jobs.WorkerKeys;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.request.RequestPart;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the signs that one write belongs to a worker: it takes a job, or it secures, retries or

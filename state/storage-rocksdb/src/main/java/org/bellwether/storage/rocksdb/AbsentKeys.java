@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// Scripts also ask again and again for keys that were deleted, which the filter lets pass. So the last
 /// absent keys are remembered, each in one slot that the next key with that slot takes over.
 ///
+/// An import sends its keys in descending order, so each is below all rows. That needs no filter.
+///
 /// *Threads.* The event loop.
 final class AbsentKeys implements AutoCloseable {
     static final int MISSES_MIN = 4_096;
@@ -34,10 +36,15 @@ final class AbsentKeys implements AutoCloseable {
     private static final int RECENT_KEYS = 2_048;
     private static final int RECENT_KEY_BYTES_MAX = 256;
 
+    /// The rows that an empty cluster keeps for itself are above this.
+    private static final Bytes ABOVE_TEXT = Bytes.wrap(new byte[]{(byte) 0xff});
+
     private final @Nullable Bytes[] recent = new Bytes[RECENT_KEYS];
     private final int capacityMax;
     private @Nullable KeyFilter filter;
     private @Nullable Scan scan;
+    /// No row is below this key; null if that is unknown.
+    private @Nullable Bytes floor;
     private long misses;
     private boolean hasRecent;
 
@@ -74,7 +81,8 @@ final class AbsentKeys implements AutoCloseable {
 
     /// Returns true only if the tables have no such key.
     boolean isAbsent(Bytes key) {
-        return isRecent(key) || filter != null && !filter.mayContain(key);
+        return floor != null && key.compareTo(floor) < 0 || isRecent(key)
+                || filter != null && !filter.mayContain(key);
     }
 
     private boolean isRecent(Bytes key) {
@@ -119,8 +127,13 @@ final class AbsentKeys implements AutoCloseable {
     }
 
     /// Must get every commit.
-    void committed(List<Change> changes) {
+    void committed(List<Change> changes, boolean isImporting) {
         if (changes.size() > CHANGES_MAX) forget();
+        for (int i = 0; floor != null && i < changes.size(); i++) {
+            var key = changes.get(i).key();
+            // Other writes have no order that would repay these comparisons.
+            if (key.compareTo(floor) < 0) floor = isImporting ? key : null;
+        }
         if (hasRecent) {
             for (var change : changes)
                 if (isRecent(change.key())) recent[slotOf(change.key())] = null;
@@ -134,8 +147,15 @@ final class AbsentKeys implements AutoCloseable {
             if (change.value() != null) to.add(change.key());
     }
 
+    /// Called when the tables have no row.
+    void onTablesEmptied() {
+        forget();
+        floor = ABOVE_TEXT;
+    }
+
     /// Called when the tables get keys in another way than by a commit.
     void forget() {
+        floor = null;
         filter = null;
         Arrays.fill(recent, null);
         hasRecent = false;

@@ -77,6 +77,7 @@ public final class RocksStorage implements Storage {
     private volatile Database database;
     private volatile long durable;
     private volatile boolean closed;
+    private boolean isImporting;
 
     /// Opens the tables in a directory, which is created if necessary. This reads and deletes files and may block.
     ///
@@ -149,7 +150,7 @@ public final class RocksStorage implements Storage {
             throw refused;
         }
         this.durable = database.writtenMetadata().appliedIndex();
-        if (database.metadata().equals(CommitMetadata.NONE)) rows.onTablesEmptied();
+        if (database.metadata().equals(CommitMetadata.NONE)) onTablesEmptied();
     }
 
     /// Gives the reserved space to a step that fails without it.
@@ -297,12 +298,19 @@ public final class RocksStorage implements Storage {
                     "applied index " + metadata.appliedIndex() + " does not follow " + before);
         }
         database.commit(changes, metadata, replaces);
-        if (replaces) {
-            rows.onTablesEmptied();
-            absent.forget();
-        }
-        rows.changed(changes);
-        absent.committed(changes);
+        if (replaces) onTablesEmptied();
+        rows.changed(changes, !isImporting);
+        absent.committed(changes, isImporting);
+    }
+
+    private void onTablesEmptied() {
+        rows.onTablesEmptied();
+        absent.onTablesEmptied();
+    }
+
+    @Override
+    public void setImporting(boolean importing) {
+        isImporting = importing;
     }
 
     @Override

@@ -197,7 +197,9 @@ final class RowCache {
     }
 
     /// Updates the cache after a commit. The rows of a large one would take too long to copy.
-    void changed(List<Change> changes) {
+    ///
+    /// @param takesNewRows false to keep only those that have replaced another
+    void changed(List<Change> changes, boolean takesNewRows) {
         if (changes.size() > CHANGES_MAX) {
             clear();
             return;
@@ -206,7 +208,9 @@ final class RowCache {
             if (changes.size() > WARM_CHANGES_MAX) rows.warmAhead(changes, i);
             var change = changes.get(i);
             var value = change.value();
-            if (value == null || changes instanceof PreparedChanges) {
+            if (value != null && !takesNewRows && change.before() == null) {
+                isComplete = false;
+            } else if (value == null || changes instanceof PreparedChanges) {
                 remove(rows.find(change.key()));
                 isComplete &= value == null;
             } else {

@@ -139,7 +139,7 @@ class RowCacheTest {
                 }
                 case 1 -> {
                     var value = random.nextInt(3) == 0 ? null : row(random.nextInt(90), i);
-                    cache.changed(List.of(new Change(key, model.get(key), value)));
+                    cache.changed(List.of(new Change(key, model.get(key), value)), true);
                     if (value == null)
                         model.remove(key);
                     else
@@ -210,7 +210,8 @@ class RowCacheTest {
                     ? null
                     : row(random.nextInt(random.nextInt(300) == 0 ? CACHE_BYTES : 1_500), i);
             var changes = List.of(new Change(key, model.get(key), value));
-            cache.changed(random.nextInt(1_000) == 0 ? new Backlog.Buffered(changes) : changes);
+            cache.changed(random.nextInt(1_000) == 0 ? new Backlog.Buffered(changes) : changes,
+                    true);
             model.compute(key, (_, _) -> value);
             cache.limitTo(random.nextInt(500) == 0 ? random.nextInt(CACHE_BYTES) : CACHE_BYTES);
 

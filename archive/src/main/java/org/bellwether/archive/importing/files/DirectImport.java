@@ -1,0 +1,161 @@
+package org.bellwether.archive.importing.files;
+
+import java.net.ProtocolException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import org.bellwether.archive.importing.ImportReporter;
+import org.bellwether.archive.importing.ImportWriter;
+import org.bellwether.archive.importing.RefusalAdvice;
+import org.bellwether.archive.importing.commands.DivisibleCommand;
+import org.bellwether.archive.importing.commands.ImportedCommand;
+import org.bellwether.archive.importing.commands.KeyCommandMaker;
+import org.bellwether.archive.importing.copy.CopyProgress;
+import org.bellwether.archive.importing.copy.KeyRules;
+import org.bellwether.archive.importing.copy.ReplicatedCommand;
+import org.bellwether.archive.importing.copy.SortedLoad;
+import org.bellwether.redis.dump.RdbFileReader;
+import org.bellwether.server.directory.BackupFile.Summary;
+import org.jspecify.annotations.Nullable;
+
+/// Loads RDB files and AOFs into the tables of a new node that is not running. A failure spoils those,
+/// so a snapshot needs no check before, and is read only once.
+public final class DirectImport implements SavedDataReader.Receiver {
+    private static final int BATCH_WORDS_MAX = 4_096;
+    private static final long BATCH_BYTES_MAX = 512 * 1024;
+
+    private final SavedData data;
+    private final Target target;
+    private final ImportReporter reporter;
+    private final KeyRules rules = new KeyRules(List.of(), null);
+    private final SortedLoad snapshot;
+    private final LongAdder readKeys = new LongAdder();
+    private final CopyProgress progress = new CopyProgress();
+    private final List<ImportedCommand> ofFunctions = new ArrayList<>();
+    private List<ImportedCommand> batch = new ArrayList<>();
+    private long batchBytes;
+    private int batchWords;
+    private long loadedKeys;
+    private long loadedCommands;
+    private SavedDataReader.@Nullable Summary checked;
+
+    /// The tables.
+    public interface Target {
+        /// Performs all of the commands, or none. No key expires meanwhile.
+        ///
+        /// @return the error of a refusal, or null
+        @Nullable
+        String write(List<ImportedCommand> commands);
+    }
+
+    private DirectImport(SavedData data, Target target, Path spool, ImportReporter reporter) {
+        this.data = data;
+        this.target = target;
+        this.reporter = reporter;
+        this.snapshot = new SortedLoad(spool, KeyCommandMaker.Target.EMPTY, this::add, readKeys,
+                this::onKeyLoaded);
+    }
+
+    /// @return the commands for libraries of functions, which need a running node
+    /// @throws ImportException if it fails
+    public static List<ImportedCommand> load(SavedData data, Target target, Path spool,
+            ImportReporter reporter) {
+        var run = new DirectImport(data, target, spool, reporter);
+        try (var _ = run.snapshot) {
+            run.load();
+        }
+        return run.ofFunctions;
+    }
+
+    private void load() {
+        var loaded = new SavedDataReader(data, this, Long.MAX_VALUE).read();
+        if ((checked != null || !loaded.flaws().isEmpty()) && !loaded.equals(check()))
+            throw data.changed();
+        snapshot.flush();
+        flush();
+        if (checked == null) rules.reportOmissions(reporter);
+    }
+
+    /// Reads the data once more. That explains each flaw, and finds the end of the last whole
+    /// transaction.
+    private SavedDataReader.Summary check() {
+        if (checked == null)
+            checked = new ImportCheck(List.of(), null, reporter).require(data, false);
+        return checked;
+    }
+
+    @Override
+    public RdbFileReader.Visitor keys() {
+        return rules.checking(snapshot, _ -> {
+            var _ = check();
+            throw data.changed();
+        });
+    }
+
+    private void onKeyLoaded() {
+        if (++loadedKeys % FileImport.REPORT_EVERY_KEYS == 0)
+            reporter.progress(progress.describe("loading", loadedKeys,
+                    (double) loadedKeys / readKeys.sum()));
+    }
+
+    @Override
+    public void onCommand(int database, ReplicatedCommand command, boolean isOfRedis7)
+            throws ProtocolException {
+        if (++loadedCommands > check().commands()) return;
+        snapshot.flush();
+        FileImport.translate(database, command, isOfRedis7, rules).forEach(this::add);
+    }
+
+    @Override
+    public void onProgress(long keys, double share) {
+        reporter.progress(
+                progress.describe(loadedCommands == 0 ? "reading" : "loading the commands",
+                        keys, share));
+    }
+
+    private void add(ImportedCommand command) {
+        if (command.isOfFunctions()) {
+            ofFunctions.add(command);
+            return;
+        }
+        long bytes = command.bytes();
+        var halves = bytes > ImportWriter.UNIT_BYTES_MAX
+                ? halvesOf(command)
+                : List.<ImportedCommand>of();
+        if (!halves.isEmpty()) {
+            halves.forEach(this::add);
+            return;
+        }
+        int words = command.words().size();
+        if (batchBytes + bytes > BATCH_BYTES_MAX || batchWords + words > BATCH_WORDS_MAX) flush();
+        batch.add(command);
+        batchBytes += bytes;
+        batchWords += words;
+    }
+
+    private void flush() {
+        if (!batch.isEmpty()) write(batch);
+        batch = new ArrayList<>();
+        batchBytes = 0;
+        batchWords = 0;
+    }
+
+    /// Refused commands are divided, until their parts fit into a write or one is to blame.
+    private void write(List<ImportedCommand> commands) {
+        var refusal = target.write(commands);
+        if (refusal == null) return;
+        var parts = commands.size() > 1 ? commands : halvesOf(commands.getFirst());
+        if (parts.isEmpty())
+            throw RefusalAdvice.FOR_FILE.failure(commands.getFirst().toString(), refusal, false);
+        write(parts.subList(0, parts.size() / 2));
+        write(parts.subList(parts.size() / 2, parts.size()));
+    }
+
+    private static List<ImportedCommand> halvesOf(ImportedCommand command) {
+        var whole = DivisibleCommand.of(command);
+        if (whole == null) return List.of();
+        int half = whole.elements() / 2;
+        return List.of(whole.first(half), whole.after(half));
+    }
+}
