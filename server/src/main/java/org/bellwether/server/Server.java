@@ -147,7 +147,8 @@ public final class Server implements AutoCloseable {
         this.node = new Node(new NodeParts(
                 new NodeSettings(directory.identity(), directory.joinRecord(), config.cluster(),
                         config.maintenance(), config.limits()),
-                new Platform(new NettyLoop(loop), directory.disk(), directory.background(),
+                new Platform(new NettyLoop(loop), directory.disk(), directory.lanes(),
+                        directory.background(),
                         directory.urgent(), directory.scripts(),
                         random::nextInt, System::currentTimeMillis, Bootstrap::newId),
                 directory.log(),

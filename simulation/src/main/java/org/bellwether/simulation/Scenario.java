@@ -32,6 +32,8 @@ record Scenario(String name, int nodes, Set<ClientKind> clients, Set<Option> opt
         VERSION_4,
         /// The nodes have the placements of the [ZoneDrill].
         ZONES,
+        /// The logs overlap their writes, and have room for that in each segment.
+        PARALLEL_DISKS,
         /// The clients begin after the script.
         LATE_CLIENTS
     }

@@ -136,6 +136,7 @@ public final class Simulation {
         for (int i = 0; i < ids.length; i++) {
             var machine = chance.split();
             var disk = new SimulatedDisk(world, machine.split(), i, plan.diskMicros());
+            if (plan.hasParallelDisk(seed, i)) disk.serveInParallel();
             int perMille = 1000 + (i % 2 == 0 ? plan.clockDriftPerMille() : 0);
             var clock = new SimulatedLoop.Clock(world, perMille,
                     machine.between(0, 1000 * World.SECOND));

@@ -83,7 +83,9 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
                 : BinaryVersions.NEWEST;
         return new SimulationPlan(scenario.nodes(), 0, 0, 0, config(chance, scenario),
                 maintenanceOf(scenario), limits(chance, true),
-                new LogConfig(2 * Disk.BLOCK_BYTES, 4 * KIB, 4 * KIB), weather, mix,
+                new LogConfig((scenario.has(Option.PARALLEL_DISKS) ? 32 : 2) * Disk.BLOCK_BYTES,
+                        4 * KIB, 4 * KIB),
+                weather, mix,
                 chance.between(300, 1_000), 0, true, versions, scenario);
     }
 
@@ -95,6 +97,13 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
                 Limits.DEFAULT, new LogConfig(256 * KIB, 4 * KIB, 256 * KIB),
                 new SimulatedNetwork.Weather(0, 0, 0, 500), small.mix, small.diskMicros, 0,
                 false, small.versions, scenario);
+    }
+
+    /// Whether the log of a node overlaps its writes: on all, most or none of a cluster's nodes.
+    boolean hasParallelDisk(long seed, int node) {
+        if (scenario != null) return scenario.has(Option.PARALLEL_DISKS);
+        long kind = Math.floorMod(seed, 7);
+        return kind > 2 || kind > 0 && node % 3 != kind;
     }
 
     /// Whether the scenario chooses the network, the limits and the clients.

@@ -3,12 +3,14 @@ package org.bellwether.simulation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.bellwether.disk.Disk;
 import org.bellwether.log.CorruptLogException;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.LogStore;
 import org.bellwether.log.Recovered;
+import org.bellwether.log.Runway;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.raft.Ballot;
 import org.bellwether.raft.Entry;
@@ -109,6 +111,16 @@ abstract class BuggyLog implements LogStore {
         };
     }
 
+    static LogStore withRunways(LogStore real, UnaryOperator<Runway> bug) {
+        return new BuggyLog(real) {
+            @Override
+            public Runway runway() throws IOException {
+                var runway = real.runway();
+                return runway == null ? null : bug.apply(runway);
+            }
+        };
+    }
+
     /// Considers the whole log committed after a restart.
     static LogStore appliesTail(LogStore real) {
         return new BuggyLog(real) {
@@ -144,6 +156,11 @@ abstract class BuggyLog implements LogStore {
     @Override
     public Synced sync() throws IOException {
         return real.sync();
+    }
+
+    @Override
+    public Runway runway() throws IOException {
+        return real.runway();
     }
 
     @Override

@@ -10,7 +10,7 @@ class DiskScenariosTest {
     static final List<Scenario> SCENARIOS = List.of(FullDiskScenarios.FULL_LEADER,
             FullDiskScenarios.EQUAL_DISKS, FullDiskScenarios.LAST_INTACT_TABLES,
             DiskScenarios.MINORITY_FILLS, DiskScenarios.ALL_FILL,
-            DiskScenarios.OLD_TABLES_IN_THE_WAY);
+            DiskScenarios.OLD_TABLES_IN_THE_WAY, FlightScenarios.FULL_DISKS);
 
     @ParameterizedTest
     @FieldSource("SCENARIOS")

@@ -34,7 +34,8 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
             + "|twice or too late";
 
     static List<PlantedBug> all() {
-        return Stream.concat(general().stream(), StalledLogBugs.all().stream()).toList();
+        return Stream.of(general(), StalledLogBugs.all(), BuggyRunway.all()).flatMap(List::stream)
+                .toList();
     }
 
     private static List<PlantedBug> general() {

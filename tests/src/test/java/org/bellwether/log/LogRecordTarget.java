@@ -30,7 +30,7 @@ public final class LogRecordTarget implements FuzzTarget {
         return Arrays.stream(Entry.Kind.values()).map(kind -> {
             var entry = Entry.of(new Position(2, 7), kind, new byte[5 * kind.code()]);
             var record = ByteBuffer.allocate((int) RecordHeader.recordBytes(entry.bytes()));
-            codec.encode(entry, new RecordCodec.Context(OFFSET, 80, 6, 1), record, 0);
+            codec.encode(entry, new RecordCodec.Context(OFFSET, 80, 6, 1, 0), record, 0);
             return record.array();
         }).toList();
     }

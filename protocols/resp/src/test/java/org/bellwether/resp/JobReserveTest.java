@@ -225,4 +225,22 @@ class JobReserveTest {
         assertEquals(List.of(), worker.say("ZPOPMIN messages__queue"));
         Await.eagerly("both jobs", () -> ask("ZCARD", "messages__queue").equals("2"));
     }
+
+    @Test
+    void aPushThatAQuotaRefusesReturnsOnlyTheJobsThatItCanBeAbout() throws IOException {
+        ask("CONFIG", "SET", "quota-prefixes", "shop:=1kb blog:=1mb");
+        try (var other = node.connect(); var elsewhere = node.connect()) {
+            ask("ZADD", "shop:a__queue", "1", "a");
+            ask("ZADD", "blog:b__queue", "1", "b");
+            elsewhere.say("SELECT 1");
+            elsewhere.say("ZADD c__queue 1 c");
+            other.say("ZPOPMIN blog:b__queue");
+            elsewhere.say("ZPOPMIN c__queue");
+            worker.say("ZPOPMIN shop:a__queue");
+            Await.eagerly("a refusal", () -> isRefused("RPUSH", "shop:jobs", "j".repeat(2_000)));
+            Await.eagerly("the job", () -> ask("EXISTS", "shop:a__queue").equals("1"));
+            assertEquals("0", ask("EXISTS", "blog:b__queue"));
+            assertEquals("0", String.valueOf(elsewhere.say("EXISTS c__queue")));
+        }
+    }
 }

@@ -81,9 +81,9 @@ final class BallotFile implements AutoCloseable {
         file.read(header, at);
         header.flip();
         int version = FileHeader.version(header, BallotSlot.MAGIC);
-        if (version != 0 && version != FileHeader.VERSION) {
+        if (version != 0 && !BallotSlot.isKnown(version)) {
             throw new CorruptLogException(NAME, at, "format version " + version
-                    + "; this binary reads version " + FileHeader.VERSION);
+                    + "; this binary reads up to version " + BallotSlot.VERSION_WITH_GAPS);
         }
         return BallotSlot.decode(header);
     }

@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
 /// @param syncedOffset the log was known to be synced up to here
 /// @param commitIndex  known to be committed
 /// @param truncation   a truncation that may not be finished
+/// @param allowsGaps   whether records may have [gaps][RecordHeader#gap]
 record BallotSlot(Identity identity, long sequence, Ballot ballot, long syncedOffset,
-        long commitIndex, PendingTruncation truncation) {
-
+        long commitIndex, PendingTruncation truncation, boolean allowsGaps) {
+    /// The format of a log with gaps. A release that would take one for the end refuses it.
+    static final int VERSION_WITH_GAPS = 2;
     static final int BYTES = 120;
     static final int MAGIC = 0x42576261; // "BWba"
 
@@ -34,14 +36,19 @@ record BallotSlot(Identity identity, long sequence, Ballot ballot, long syncedOf
 
     static BallotSlot initial(Identity identity, long syncedOffset, Position committed) {
         return new BallotSlot(identity, 1, new Ballot(committed.term(), null), syncedOffset,
-                committed.index(), PendingTruncation.NONE);
+                committed.index(), PendingTruncation.NONE, false);
     }
 
     /// The slot that replaces this one.
     BallotSlot next(Ballot ballot, long syncedOffset, long commitIndex,
             PendingTruncation truncation) {
         return new BallotSlot(identity, sequence + 1, ballot, syncedOffset, commitIndex,
-                truncation);
+                truncation, allowsGaps);
+    }
+
+    BallotSlot nextWithGaps() {
+        return new BallotSlot(identity, sequence + 1, ballot, syncedOffset, commitIndex, truncation,
+                true);
     }
 
     boolean isTruncating() {
@@ -49,7 +56,8 @@ record BallotSlot(Identity identity, long sequence, Ballot ballot, long syncedOf
     }
 
     ByteBuffer encode() {
-        var header = FileHeader.start(MAGIC, BYTES, identity);
+        var header = FileHeader.start(MAGIC, allowsGaps ? VERSION_WITH_GAPS : FileHeader.VERSION,
+                BYTES, identity);
         header.putLong(SEQUENCE, sequence).putLong(TERM, ballot.term());
         NodeId vote = ballot.vote();
         if (vote != null) {
@@ -62,15 +70,20 @@ record BallotSlot(Identity identity, long sequence, Ballot ballot, long syncedOf
         return FileHeader.seal(header);
     }
 
-    /// @return null if these bytes are not a slot in the version that this program reads
+    /// @return null if these bytes are not a slot in a version that this program reads
     static @Nullable BallotSlot decode(ByteBuffer header) {
-        if (FileHeader.version(header, MAGIC) != FileHeader.VERSION || header.getShort(6) != BYTES)
-            return null;
+        int version = FileHeader.version(header, MAGIC);
+        if (!isKnown(version) || header.getShort(6) != BYTES) return null;
         NodeId vote = header.get(VOTED) == 1 ? new NodeId(FileHeader.uuid(header, VOTE)) : null;
         return new BallotSlot(FileHeader.identity(header), header.getLong(SEQUENCE),
                 new Ballot(header.getLong(TERM), vote), header.getLong(SYNCED),
                 header.getLong(COMMIT),
                 new PendingTruncation(header.getLong(TRUNCATION_INDEX),
-                        header.getLong(TRUNCATION_OFFSET)));
+                        header.getLong(TRUNCATION_OFFSET)),
+                version == VERSION_WITH_GAPS);
+    }
+
+    static boolean isKnown(int version) {
+        return version == FileHeader.VERSION || version == VERSION_WITH_GAPS;
     }
 }

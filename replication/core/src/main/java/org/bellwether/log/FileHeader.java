@@ -23,8 +23,12 @@ final class FileHeader {
 
     /// Creates a header with the common fields and no content.
     static ByteBuffer start(int magic, int bytes, Identity identity) {
+        return start(magic, VERSION, bytes, identity);
+    }
+
+    static ByteBuffer start(int magic, int version, int bytes, Identity identity) {
         var header = ByteBuffer.allocate(bytes);
-        header.putInt(magic).putShort((short) VERSION).putShort((short) bytes);
+        header.putInt(magic).putShort((short) version).putShort((short) bytes);
         put(header, identity);
         return header;
     }

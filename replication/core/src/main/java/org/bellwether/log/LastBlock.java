@@ -4,6 +4,7 @@ import static org.bellwether.disk.Disk.BLOCK_BYTES;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.bellwether.disk.Disk;
 import org.bellwether.disk.Disk.DiskFile;
 import org.jspecify.annotations.Nullable;
@@ -23,19 +24,28 @@ final class LastBlock {
         return (int) (-end & (BLOCK_BYTES - 1));
     }
 
-    /// The bytes of the block before `at`. They are read from the file, unless the last
-    /// [appended][#append] record ends there.
-    ByteBuffer before(DiskFile file, long at) throws IOException {
+    /// Moves to this end of a file's records. The block is read, unless the last [appended][#append]
+    /// record ends there.
+    void seek(DiskFile file, long at) throws IOException {
+        if (file.equals(this.file) && at == end) return;
         int count = (int) (at & (BLOCK_BYTES - 1));
-        if (!file.equals(this.file) || at != end) {
-            this.file = null;
-            if (file.read(bytes.clear().limit(count), at - count) < count)
-                throw new IOException("the file is shorter than its records, which end at " + at);
-            bytes.clear();
-            this.file = file;
-            end = at;
-        }
-        return bytes.slice(0, count);
+        this.file = null;
+        if (file.read(bytes.clear().limit(count), at - count) < count)
+            throw new IOException("the file is shorter than its records, which end at " + at);
+        bytes.clear();
+        this.file = file;
+        end = at;
+    }
+
+    /// Returns a copy of the block's bytes before the end.
+    ByteBuffer content() {
+        return ByteBuffer.wrap(Arrays.copyOf(bytes.array(), (int) (end & (BLOCK_BYTES - 1))));
+    }
+
+    void copyFrom(LastBlock other) {
+        bytes.put(0, other.bytes.array());
+        file = other.file;
+        end = other.end;
     }
 
     /// Remembers what was written at the end.

@@ -127,12 +127,13 @@ public final class LogCheck {
                     at += RecordHeader.ALIGNMENT;
                     continue;
                 }
-                if (bad >= 0) {
+                long unreadable = bad < 0 ? 0 : at - header.gap() - bad;
+                if (unreadable > 0) {
                     findings.add(new Finding(name, bad, "%d bytes before the record of index %d"
-                            .formatted(at - bad, header.position().index())
+                            .formatted(unreadable, header.position().index())
                             + " cannot be read"));
-                    bad = -1;
                 }
+                bad = -1;
                 if (!reader.payloadIsValid(header)) {
                     findings.add(new Finding(name, at, "the payload of the record of index "
                             + header.position().index() + " fails its checksum"));

@@ -2,11 +2,11 @@ package org.bellwether.log;
 
 import java.io.IOException;
 import java.util.List;
-import org.bellwether.disk.Disk.DiskFullException;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Persist;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Synced;
+import org.jspecify.annotations.Nullable;
 
 /// The ordered log and the ballot, on disk or in a test's memory.
 ///
@@ -34,7 +34,7 @@ public interface LogStore extends AutoCloseable {
     ///     anything else is written or synced
     boolean write(Persist group) throws IOException;
 
-    /// Continues a group that [#write] or [#sync] could not finish.
+    /// Continues a group that [#write], [#sync] or a [Runway] could not finish.
     ///
     /// @return whether the group is complete
     boolean finish() throws IOException;
@@ -44,6 +44,13 @@ public interface LogStore extends AutoCloseable {
     /// @throws DiskFullException if the disk has no space. The log can still be used; [#finish] must
     ///     first write again what was not synced
     Synced sync() throws IOException;
+
+    /// Lends out the end of the log, which must be synced. From the first call on, the log may have
+    /// gaps, and releases before cluster version 10 refuse it.
+    ///
+    /// @return null if the disk would gain nothing
+    @Nullable
+    Runway runway() throws IOException;
 
     /// Stores beside the log how far it is synced, so that the next start detects the loss of
     /// synced entries at its end and refuses the log. Without this, only later entries can prove

@@ -39,9 +39,8 @@ final class NewLog {
         try (var file = disk.open(NEW_LOG)) {
             Zeros.write(file, 0, config.segmentBytes());
             file.write(new ByteBuffer[]{header.encode()}, 0);
-            var writer = new RecordWriter(new RecordCodec(identity));
-            writer.write(file, segment, entries,
-                    new RecordWriter.Known(segment.endOffset(), 0, 0));
+            new RecordEncoder(identity).write(file, segment, entries,
+                    new RecordEncoder.Known(segment.endOffset(), 0, 0));
             file.sync();
         }
         var committed = entries.size() == 1 ? Position.NONE : entries.getLast().position();

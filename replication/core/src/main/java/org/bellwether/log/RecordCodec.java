@@ -2,6 +2,7 @@ package org.bellwether.log;
 
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.bellwether.disk.Disk;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.jspecify.annotations.Nullable;
@@ -43,14 +44,14 @@ final class RecordCodec {
                 .putLong(at + COMMIT, context.commitIndex)
                 .putInt(at + PREVIOUS, context.previous)
                 .putInt(at + PAYLOAD_CRC, entry.payloadCrc())
-                .putInt(at + KIND, entry.kind().code() << 24);
+                .putInt(at + KIND, entry.kind().code() << 24 | context.gap);
         int checksum = checksum(into, at);
         into.putInt(at + CHECKSUM, checksum);
         return checksum;
     }
 
     /// The fields of a record beside its entry.
-    record Context(long offset, long syncedOffset, long commitIndex, int previous) {}
+    record Context(long offset, long syncedOffset, long commitIndex, int previous, int gap) {}
 
     /// Reads the header at `at`. Checks the header only, not its place in the chain, the order of
     /// entries or the payload.
@@ -67,12 +68,13 @@ final class RecordCodec {
         long term = from.getLong(at + TERM);
         long synced = from.getLong(at + SYNCED);
         int kind = from.getInt(at + KIND);
+        int gap = kind & 0xffffff;
         boolean sane = length >= 0 && index > 0 && term >= 0 && synced <= offset
-                && (kind & 0xffffff) == 0 && kind >>> 24 <= Entry.Kind.MEMBERSHIP.code();
+                && gap < Disk.BLOCK_BYTES && kind >>> 24 <= Entry.Kind.MEMBERSHIP.code();
         if (!sane) return null;
         return new RecordHeader(offset, new Position(term, index), Entry.Kind.of(kind >>> 24),
                 length, synced, from.getLong(at + COMMIT), from.getInt(at + PREVIOUS),
-                from.getInt(at + PAYLOAD_CRC), checksum);
+                from.getInt(at + PAYLOAD_CRC), gap, checksum);
     }
 
     /// Whether the payload at `at` matches the header, and the padding is zero.

@@ -12,9 +12,10 @@ import org.bellwether.raft.Position;
 /// @param commitIndex  known to be committed when the record was written
 /// @param previous     checksum of the record before this one, so that records form a chain
 /// @param payloadCrc   CRC32C of the payload
+/// @param gap          zeros between the record before and this one, which then begins a block
 /// @param checksum     of all the fields above
 record RecordHeader(long offset, Position position, Entry.Kind kind, int length, long syncedOffset,
-        long commitIndex, int previous, int payloadCrc, int checksum) {
+        long commitIndex, int previous, int payloadCrc, int gap, int checksum) {
     static final int BYTES = 64;
     static final int ALIGNMENT = 8;
 

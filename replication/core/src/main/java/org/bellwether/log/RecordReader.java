@@ -44,9 +44,26 @@ final class RecordReader {
         return codec.decode(window, windowPosition, baseOffset + at);
     }
 
+    /// The header of the record after the one that ends at this position, directly or behind a gap.
+    /// A record names its gap, so the place of a lost record does not pass for one.
+    ///
+    /// @return null if there is no valid header
+    @Nullable
+    RecordHeader headerAfter(long end) throws IOException {
+        var header = header(end);
+        int gap = header == null ? LastBlock.missing(end) : 0;
+        if (gap > 0) header = header(end + gap);
+        return header != null && header.gap() == gap ? header : null;
+    }
+
+    /// The position in the file after a record.
+    long endOf(RecordHeader header) {
+        return header.offset() - baseOffset + header.recordBytes();
+    }
+
     /// Whether the record ends before the limit. Must be checked before its payload is read.
     boolean fits(RecordHeader header) {
-        return header.offset() - baseOffset + header.recordBytes() <= limit;
+        return endOf(header) <= limit;
     }
 
     /// Whether the payload matches its checksum.

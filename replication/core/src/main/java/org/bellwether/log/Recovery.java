@@ -193,7 +193,7 @@ final class Recovery {
     /// Accepts all records up to the first one that is not valid.
     private void readRecords(Segment segment, long end) throws IOException {
         while (segment.end() < end) {
-            var header = reader.header(segment.end());
+            var header = reader.headerAfter(segment.end());
             if (header == null || !reader.fits(header)) break;
             if (header.previous() != lastChecksum || header.position().index() != last.index() + 1
                     || header.position().term() < last.term()) {
@@ -216,7 +216,7 @@ final class Recovery {
         last = position;
         lastChecksum = header.checksum();
         commitIndex = Math.max(commitIndex, header.commitIndex());
-        segment.append(header.recordBytes());
+        segment.append(header.gap() + header.recordBytes());
     }
 
     /// The records end too early, or the last segment does not tell where they should end: torn or
@@ -242,9 +242,9 @@ final class Recovery {
     /// The highest synced offset in any record after the end; 0 if there is no record.
     private long syncedOffsetAfter(Segment segment, long end) throws IOException {
         long claim = 0;
-        var first = segment.end() < end ? reader.header(segment.end()) : null;
+        var first = segment.end() < end ? reader.headerAfter(segment.end()) : null;
         // If only the payload is corrupt, a record inside this payload does not count.
-        long at = first == null ? segment.end() : segment.end() + first.recordBytes();
+        long at = first == null ? segment.end() : reader.endOf(first);
         while (at + RecordHeader.BYTES <= end) {
             long word = reader.word(at);
             var header = (int) (word >>> 32) == RecordCodec.MAGIC ? reader.header(at) : null;

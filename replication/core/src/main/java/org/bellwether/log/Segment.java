@@ -44,7 +44,14 @@ final class Segment {
         return header.baseOffset() + end;
     }
 
-    /// Adds a record at the end.
+    /// Takes the records of another index of the same file.
+    void copyFrom(Segment other) {
+        nextIndex = other.nextIndex;
+        end = other.end;
+        marks = other.marks.clone();
+    }
+
+    /// Adds a record at the end. The gap before a record counts as its beginning.
     void append(long recordBytes) {
         long ordinal = nextIndex - firstIndex();
         if (ordinal % MARK_DISTANCE == 0) {

@@ -20,6 +20,9 @@ final class SegmentChain {
     /// An older segment, which stays open because the next read probably needs it too.
     private @Nullable Opened older;
 
+    /// To the active segment.
+    private final List<Disk.Lane> lanes = new ArrayList<>();
+
     private static final int REWRITE_BYTES = 1 << 20;
 
     private record Opened(Segment segment, DiskFile file) {}
@@ -36,6 +39,17 @@ final class SegmentChain {
     DiskFile activeFile() throws IOException {
         if (active == null) active = new Opened(active(), disk.open(active().name));
         return active.file;
+    }
+
+    /// Returns [Runway#LANES] lanes to the active segment, or null if they cannot be opened.
+    @Nullable
+    List<Disk.Lane> lanes() throws IOException {
+        while (lanes.size() < Runway.LANES) {
+            var lane = disk.openLane(active().name);
+            if (lane == null) return null;
+            lanes.add(lane);
+        }
+        return List.copyOf(lanes);
     }
 
     /// Writes the records after this position of the active segment again, and syncs them. They may
@@ -147,7 +161,7 @@ final class SegmentChain {
                 var entry = reader.entry(header);
                 if (entry == null) throw unreadable(segment, index, at);
                 entries.add(entry);
-                at += header.recordBytes();
+                at = reader.endOf(header);
             }
         }
         return entries;
@@ -157,13 +171,13 @@ final class SegmentChain {
     private long find(Segment segment, long index) throws IOException {
         long at = segment.markedPosition(index);
         for (long i = segment.markedIndex(index); i < index; i++) {
-            at += header(segment, i, at).recordBytes();
+            at = reader.endOf(header(segment, i, at));
         }
         return at;
     }
 
     private RecordHeader header(Segment segment, long index, long at) throws IOException {
-        var header = reader.header(at);
+        var header = reader.headerAfter(at);
         if (header == null || header.position().index() != index || !reader.fits(header))
             throw unreadable(segment, index, at);
         return header;
@@ -190,6 +204,8 @@ final class SegmentChain {
     }
 
     private void closeActive() throws IOException {
+        while (!lanes.isEmpty())
+            lanes.removeLast().close();
         if (active != null) {
             var closing = active;
             active = null;

@@ -39,14 +39,25 @@ public final class SegmentFile {
         var crc = new CRC32C();
         for (int previous = header.previousChecksum(); in.position() < end;) {
             long at = in.position();
-            var record = codec.decode(in.read(RecordHeader.BYTES), 0, header.baseOffset() + at);
+            var bytes = readHeader(in);
+            long begin = in.position() - RecordHeader.BYTES;
+            var record = codec.decode(bytes, 0, header.baseOffset() + begin);
             crc.reset();
-            if (record == null || record.previous() != previous
+            if (record == null || record.previous() != previous || record.gap() != begin - at
                     || in.checksum(crc, record.length()) != record.payloadCrc()
                     || !isZero(in.read(RecordHeader.paddingBytes(record.length()))))
                 throw new IOException("offset " + at + ": a record fails its checksum");
             previous = record.checksum();
         }
+    }
+
+    /// Skips a gap, which shows because no header begins with zeros.
+    private static ByteBuffer readHeader(FileScanner in) throws IOException {
+        var first = in.read(RecordHeader.ALIGNMENT);
+        if (first.getLong(0) == 0 && isZero(in.read(LastBlock.missing(in.position()))))
+            return in.read(RecordHeader.BYTES);
+        return ByteBuffer.allocate(RecordHeader.BYTES).put(first)
+                .put(in.read(RecordHeader.BYTES - RecordHeader.ALIGNMENT));
     }
 
     private static boolean isZero(ByteBuffer padding) {

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// *Writing.* A group is one write into a file that already has its full size and contains zeros, so
 /// the sync after it writes no metadata. The ballot is synced before the rest of its group is
-/// written: a crash must never leave an entry whose term is newer than the ballot's.
+/// written: a crash must never leave an entry whose term is newer than the ballot's. On a slow
+/// disk, most groups go through a [Runway] instead.
 ///
 /// *Truncation.* Truncated records must not come back, and must not look like corruption. So the
 /// truncation is written into the ballot file first. Then the later segments are deleted, the last
@@ -41,7 +42,7 @@ public final class SegmentedLog implements LogStore {
     private final LogConfig config;
     private final Identity identity;
     private final RecordReader reader;
-    private final RecordWriter writer;
+    private final RecordEncoder encoder;
     private final SpareSegment spare;
     private final SegmentChain segments;
     private final MembershipIndex memberships;
@@ -83,9 +84,8 @@ public final class SegmentedLog implements LogStore {
         this.disk = disk;
         this.config = config;
         this.identity = expected;
-        var codec = new RecordCodec(expected);
-        this.reader = new RecordReader(codec);
-        this.writer = new RecordWriter(codec);
+        this.reader = new RecordReader(new RecordCodec(expected));
+        this.encoder = new RecordEncoder(expected);
         this.spare = new SpareSegment(disk, config);
         this.segments = new SegmentChain(disk, reader);
         this.memberships = new MembershipIndex(segments);
@@ -232,7 +232,7 @@ public final class SegmentedLog implements LogStore {
             // crash before the truncation must not leave it in the ballot file while the old
             // entries are still there.
             commitIndex = Math.max(commitIndex, group.commitIndex());
-            requireContinues(group.entries());
+            requireContinues(last, group.entries(), ballots().ballot());
             unwritten = group.entries();
         });
         return finish();
@@ -321,8 +321,8 @@ public final class SegmentedLog implements LogStore {
             // A record that is larger than a segment gets a segment of its own, which grows.
             count = Math.max(count, 1);
             var group = unwritten.subList(0, count);
-            lastChecksum = writer.write(segments.activeFile(), active, group,
-                    new RecordWriter.Known(syncedOffset, commitIndex, lastChecksum));
+            lastChecksum = encoder.write(segments.activeFile(), active, group,
+                    new RecordEncoder.Known(syncedOffset, commitIndex, lastChecksum));
             last = group.getLast().position();
             unsynced.addAll(group);
             for (var entry : group) {
@@ -335,7 +335,7 @@ public final class SegmentedLog implements LogStore {
         return true;
     }
 
-    private void requireContinues(List<Entry> entries) {
+    static void requireContinues(Position last, List<Entry> entries, Ballot ballot) {
         var before = last;
         for (var entry : entries) {
             var position = entry.position();
@@ -343,9 +343,9 @@ public final class SegmentedLog implements LogStore {
                 throw new IllegalArgumentException(entry + " cannot follow " + before);
             before = position;
         }
-        if (before.term() > ballots().ballot().term()) {
+        if (before.term() > ballot.term()) {
             throw new IllegalArgumentException("an entry of term " + before.term()
-                    + ", but the ballot is of term " + ballots().ballot().term());
+                    + ", but the ballot is of term " + ballot.term());
         }
     }
 
@@ -489,6 +489,52 @@ public final class SegmentedLog implements LogStore {
     private void syncActive() throws IOException {
         if (unsynced.isEmpty()) return;
         segments.activeFile().sync();
+        recordEnd();
+    }
+
+    @Override
+    public @Nullable Runway runway() throws IOException {
+        requireFinished();
+        if (!spare.gainsFromLanes() || copiesOnWrite || !unsynced.isEmpty()) return null;
+        return failingForGood(() -> {
+            var lanes = segments.lanes();
+            if (lanes == null || !allowGaps()) return null;
+            var active = segments.active();
+            encoder.lastBlock.seek(segments.activeFile(), active.end());
+            var end = new SegmentRunway.End(last, lastChecksum, active.end(), commitIndex);
+            return new SegmentRunway(new SegmentRunway.Start(active, encoder.lastBlock, end,
+                    ballots().ballot(), config.segmentBytes()), lanes, this::takeBack);
+        });
+    }
+
+    /// @return false if the disk is too full to record it
+    private boolean allowGaps() throws IOException {
+        try {
+            if (!ballots().slot().allowsGaps()) ballots().write(ballots().slot().nextWithGaps());
+            return true;
+        } catch (DiskFullException later) {
+            return false;
+        }
+    }
+
+    private void takeBack(SegmentRunway runway, @Nullable Throwable failed) {
+        recovered = null;
+        encoder.lastBlock.copyFrom(runway.encoder.lastBlock);
+        takeLanded(runway);
+        if (failed != null && !(failed instanceof DiskFullException)) failure = failed;
+        if (runway.hasLandedAll()) return;
+        copiesOnWrite = true;
+        operations.add(() -> {
+            runway.repeatOthers(segments.activeFile());
+            takeLanded(runway);
+        });
+    }
+
+    private void takeLanded(SegmentRunway runway) {
+        var end = runway.copyLandedTo(segments.active());
+        last = end.last();
+        lastChecksum = end.checksum();
+        commitIndex = Math.max(commitIndex, end.commitIndex());
         recordEnd();
     }
 

@@ -34,6 +34,8 @@ final class SpareSegment {
     private Level known = Level.PREPARING;
     private int calls;
     private int callsToSkip;
+    /// Null until the first slice is written.
+    private @Nullable Boolean gainsFromLanes;
 
     SpareSegment(Disk disk, LogConfig config) {
         this.disk = disk;
@@ -62,12 +64,18 @@ final class SpareSegment {
             if (missing > 0 && left < config.freeFloorBytes() / 2) return Level.FULL;
             if (!isReady())
                 fill(spare, Math.min(config.segmentBytes(), filled + config.prepareSliceBytes()));
+            if (gainsFromLanes == null) gainsFromLanes = disk.gainsFromLanes(NAME);
             boolean low = left < LOW_FLOORS * config.freeFloorBytes();
             if (isReady()) return full ? Level.FULL : low ? Level.LOW : Level.READY;
             return full ? Level.FULL_PREPARING : low ? Level.LOW_PREPARING : Level.PREPARING;
         } catch (DiskFullException full) {
             return Level.FULL;
         }
+    }
+
+    /// See [Disk#gainsFromLanes]. The spare is the one file on which that can be tried.
+    boolean gainsFromLanes() {
+        return gainsFromLanes != null && gainsFromLanes;
     }
 
     boolean isReady() {

@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import org.bellwether.store.KeySelection;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -60,6 +59,7 @@ import org.bellwether.request.RequestPart;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableCorruption;
+import org.bellwether.store.KeySelection;
 import org.bellwether.store.NodeLimits;
 import org.bellwether.store.PatientCaller;
 import org.bellwether.store.ProgramRunner;
@@ -149,6 +149,7 @@ final class NodeWiring {
         this.events = new EventLog(NodeLimits.EVENTS_MAX, platform.wallMillis());
         this.logWriter = new LogWriter(parts.log(), platform.disk(), loop, node::halt);
         logWriter.excuse(pauses);
+        logWriter.useLanes(platform.lanes(), cycles::allowsGaps);
         var unsynced = new UnsyncedEntries(local.storage());
         this.logApplier = new LogApplier(local.storage(), loop, limits, logWriter, cycles::apply);
         this.maintenance = new StateMaintenance(settings, platform, local, transport, logWriter,
@@ -167,7 +168,7 @@ final class NodeWiring {
                 platform.firstRequestId());
         this.queues = new QueueMonitor(new QueueParts(limits, platform, local, context,
                 cycles::callsWaitingFor, cycles::popExceededLimit, timer::wake));
-        this.writes = new Writes(new WriteParts(settings, platform, local, transport,
+        this.writes = new Writes(new WriteParts(settings, platform, local, transport, logWriter,
                 replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), cycles,
                 replaceable.safeguards(), sent, unknown, maintenance.eviction(),
@@ -255,6 +256,13 @@ final class NodeWiring {
             return machine.isBelowFloor() && maintenance.repair().tables() == TableState.DROPPED
                     ? RulesVersion.V10
                     : machine.version();
+        }
+
+        /// Until version 10, the node can go back to a release that knows no gaps. And while the backups
+        /// are behind, gaps would use up the log that is kept for them.
+        boolean allowsGaps() {
+            return parts.state().machine().version() >= RulesVersion.V10
+                    && !maintenance.areBackupsBehind();
         }
 
         /// The start and the repair of the storage apply entries from the log on disk.

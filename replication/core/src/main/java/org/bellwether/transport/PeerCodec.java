@@ -1,6 +1,5 @@
 package org.bellwether.transport;
 
-import org.bellwether.store.KeySelection;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -22,6 +21,7 @@ import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.OutcomeFields;
 import org.bellwether.raft.Entry;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes the messages between nodes; see `docs/formats.md`.

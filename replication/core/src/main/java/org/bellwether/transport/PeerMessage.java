@@ -1,6 +1,5 @@
 package org.bellwether.transport;
 
-import org.bellwether.store.KeySelection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,6 +14,7 @@ import org.bellwether.raft.Message;
 import org.bellwether.raft.Position;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// All messages between nodes.

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import org.bellwether.disk.Disk;
+import org.bellwether.disk.Disk.Lane;
 import org.jspecify.annotations.Nullable;
 
 /// A disk in memory that separates what programs see from what survives a power failure. At a
@@ -47,6 +48,7 @@ final class CrashDisk implements Disk {
     /// Whether every write needs free space, even one into an existing file.
     boolean copiesOnWrite;
     long capacity = Long.MAX_VALUE;
+    boolean isParallel;
 
     private record NameChange(boolean isDeletion, Runnable redo) {}
 
@@ -138,6 +140,16 @@ final class CrashDisk implements Disk {
     }
 
     @Override
+    public Lane openLane(String name) {
+        return new File(name, live.get(name));
+    }
+
+    @Override
+    public boolean gainsFromLanes(String scratch) {
+        return isParallel;
+    }
+
+    @Override
     public void rename(String from, String to) throws IOException {
         operation();
         var content = live.remove(from);
@@ -209,7 +221,7 @@ final class CrashDisk implements Disk {
         }
     }
 
-    private final class File implements DiskFile {
+    private final class File implements DiskFile, Lane {
         private final String name;
         private final Content content;
         private final int born = generation;

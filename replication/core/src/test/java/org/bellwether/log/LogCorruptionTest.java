@@ -475,11 +475,11 @@ class LogCorruptionTest {
             var disk = cut.copy();
             byte[] bytes = disk.bytes(name);
             byte[] header = Arrays.copyOf(bytes, sizes.get(name));
-            header[5] = 2;
+            header[5] = 3;
             FileHeader.seal(ByteBuffer.wrap(header));
             System.arraycopy(header, 0, bytes, 0, header.length);
             assertContains(refusal(disk, IDENTITY),
-                    name + ", offset 0: format version 2; this binary reads version 1");
+                    name + ", offset 0: format version 3; this binary reads");
         }
     }
 

@@ -1,6 +1,5 @@
 package org.bellwether.transport;
 
-import org.bellwether.store.KeySelection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +39,7 @@ import org.bellwether.raft.Position;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.store.KeySelection;
 import org.jspecify.annotations.Nullable;
 
 /// Random messages and outcomes of every kind, determined by one seed.

@@ -7,9 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.bellwether.api.Address;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.LostEntriesException;
@@ -24,6 +26,7 @@ import org.bellwether.log.CorruptLogException;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.Recovered;
+import org.bellwether.log.Runway;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.raft.Entry;
@@ -50,6 +53,9 @@ public final class NodeDirectory implements AutoCloseable {
     private final Path dir;
     private final DirectoryDisk directory;
     private final ExecutorService disk;
+    /// A thread starts with its first task.
+    private final List<ExecutorService> lanes = IntStream.range(0, Runway.LANES)
+            .mapToObj(lane -> newThread("disk-lane-" + lane)).toList();
     private final Identity identity;
     private final SegmentedLog log;
     private final Tables tables;
@@ -348,6 +354,10 @@ public final class NodeDirectory implements AutoCloseable {
         return disk;
     }
 
+    public List<Executor> lanes() {
+        return List.copyOf(lanes);
+    }
+
     public ExecutorService background() {
         return background;
     }
@@ -401,12 +411,15 @@ public final class NodeDirectory implements AutoCloseable {
     public void close() {
         if (!disk.isShutdown()) disk.execute(this::closeReopenedLog);
         disk.shutdown();
+        lanes.forEach(ExecutorService::shutdown);
         background.shutdown();
         urgent.shutdown();
         scripts.shutdown();
         try {
-            if (disk.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS))
-                DataDirectory.close(directory);
+            boolean isIdle = disk.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS);
+            for (var lane : lanes)
+                isIdle = isIdle && lane.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS);
+            if (isIdle) DataDirectory.close(directory);
             if (background.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)
                     && scripts.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS))
                 tables.close();

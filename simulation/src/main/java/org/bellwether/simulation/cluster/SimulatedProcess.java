@@ -1,10 +1,13 @@
 package org.bellwether.simulation.cluster;
 
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.log.Identity;
+import org.bellwether.log.Runway;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
@@ -44,6 +47,7 @@ final class SimulatedProcess {
     private final int index;
     private final NodeId id;
     private final DiskThread diskThread;
+    private final List<DiskThread> lanes;
     private final DiskThread background;
     private final SimulatedTransport transport;
     private final Chance dice;
@@ -72,7 +76,10 @@ final class SimulatedProcess {
         // The order of these splits decides what each seed does.
         var chance = host.chance;
         loop = new SimulatedLoop(world, chance.split(), host.clock, listeners.afterTurn);
-        diskThread = new DiskThread(world, chance.split(), host.disks.log(), loop);
+        var ofDisk = chance.split();
+        diskThread = new DiskThread(world, ofDisk, host.disks.log(), loop);
+        lanes = Stream.generate(() -> new DiskThread(world, ofDisk, host.disks.log(), loop))
+                .limit(Runway.LANES).toList();
         background = new DiskThread(world, chance.split(), host.disks.tables(), loop);
         transport = new SimulatedTransport(environment.network(), loop, invariants, index);
         var log = wiring.wrapLog(index, new ObservedLog(index,
@@ -90,7 +97,8 @@ final class SimulatedProcess {
         node = new Node(new NodeParts(
                 new NodeSettings(start.identity, start.joinRecord, environment.config(),
                         environment.maintenance(), environment.limits(), Limits.HEAP_BYTES_MIN),
-                new Platform(loop, diskThread, background, dice::below, host.clock::wallMillis,
+                new Platform(loop, diskThread, List.copyOf(lanes), background, background,
+                        background, dice::below, host.clock::wallMillis,
                         environment.ids()),
                 log,
                 new LocalState(
@@ -132,6 +140,7 @@ final class SimulatedProcess {
         loop.die();
         transport.end(silently);
         diskThread.die();
+        lanes.forEach(DiskThread::die);
         background.die();
     }
 

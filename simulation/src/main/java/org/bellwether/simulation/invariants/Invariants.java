@@ -432,6 +432,17 @@ public final class Invariants {
         watched.uncertainFrom = Long.MAX_VALUE;
     }
 
+    /// Like [#synced], while later entries are in flight.
+    void syncedThrough(int node, long index) {
+        var watched = nodes[node];
+        while (watched.synced.last() < index)
+            watched.synced.add(watched.written.at(watched.synced.last() + 1));
+        var landed = watched.unsynced.stream().filter(each -> each.index() <= index).toList();
+        watched.everSynced.addAll(landed);
+        answers.synced(landed);
+        watched.unsynced.removeAll(landed);
+    }
+
     // The network.
 
     public void sent(int node, int to, PeerMessage message) {

@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.util.List;
 import org.bellwether.log.LogStore;
 import org.bellwether.log.Recovered;
+import org.bellwether.log.Runway;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Persist;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Synced;
 import org.bellwether.simulation.world.FaultCounts;
 import org.bellwether.simulation.world.World;
+import org.jspecify.annotations.Nullable;
 
 /// The real log, which reports every change to the [Invariants].
 public record ObservedLog(int node, LogStore log, Invariants invariants,
@@ -48,6 +50,12 @@ public record ObservedLog(int node, LogStore log, Invariants invariants,
         var synced = log.sync();
         invariants.synced(node);
         return synced;
+    }
+
+    @Override
+    public @Nullable Runway runway() throws IOException {
+        var runway = log.runway();
+        return runway == null ? null : new ObservedRunway(node, runway, invariants, world);
     }
 
     @Override

@@ -7,7 +7,9 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.bellwether.disk.Disk;
+import org.bellwether.disk.Disk.Lane;
 import org.jspecify.annotations.Nullable;
 
 /// A directory as a program sees it, together with the state that would survive a power failure. A
@@ -37,6 +39,7 @@ public final class SimulatedDisk implements Disk {
     /// Bytes of files that were deleted since the disk is full.
     private long freed;
     private boolean failed;
+    private boolean isParallel;
     private int operationsLeft = Integer.MAX_VALUE;
 
     private sealed interface NameChange {
@@ -47,7 +50,8 @@ public final class SimulatedDisk implements Disk {
         record Deleted(String name, Inode inode) implements NameChange {}
     }
 
-    private record Written(int at, byte[] bytes) {}
+    /// @param through the open file that has written it
+    private record Written(int at, byte[] bytes, OpenFile through) {}
 
     private static final class Inode {
         byte[] live = new byte[0];
@@ -70,6 +74,11 @@ public final class SimulatedDisk implements Disk {
         this.chance = chance;
         this.node = node;
         this.latencyMicros = latencyMicros;
+    }
+
+    /// Lets the log overlap its writes.
+    public void serveInParallel() {
+        isParallel = true;
     }
 
     // Faults.
@@ -279,7 +288,18 @@ public final class SimulatedDisk implements Disk {
             names.put(name, inode);
             unsyncedNames.add(new NameChange.Created(name, inode));
         }
-        return new OpenFile(inode);
+        return new OpenFile(inode, false);
+    }
+
+    @Override
+    public @Nullable Lane openLane(String name) {
+        var inode = names.get(name);
+        return inode == null ? null : new OpenFile(inode, true);
+    }
+
+    @Override
+    public boolean gainsFromLanes(String scratch) {
+        return isParallel;
     }
 
     @Override
@@ -321,11 +341,14 @@ public final class SimulatedDisk implements Disk {
         }
     }
 
-    private final class OpenFile implements DiskFile {
+    private final class OpenFile implements DiskFile, Lane {
         private final Inode inode;
+        /// The sync of a lane covers only its own writes, so a power failure can leave holes.
+        private final boolean isLane;
 
-        OpenFile(Inode inode) {
+        OpenFile(Inode inode, boolean isLane) {
             this.inode = inode;
+            this.isLane = isLane;
         }
 
         @Override
@@ -380,7 +403,7 @@ public final class SimulatedDisk implements Disk {
             int end = Math.toIntExact(at + bytes.length);
             if (end > inode.live.length) inode.live = Arrays.copyOf(inode.live, end);
             System.arraycopy(bytes, 0, inode.live, (int) at, bytes.length);
-            inode.unsynced.add(new Written((int) at, bytes));
+            inode.unsynced.add(new Written((int) at, bytes, this));
         }
 
         @Override
@@ -396,18 +419,23 @@ public final class SimulatedDisk implements Disk {
                 forgetUnsynced();
                 throw refuse("simulated: no space left to sync");
             }
-            for (var written : inode.unsynced)
+            for (var written : takeUnsynced())
                 keep(inode, written, written.at(), written.at() + written.bytes().length);
-            inode.unsynced.clear();
+        }
+
+        private List<Written> takeUnsynced() {
+            Predicate<Written> isCovered = written -> !isLane || written.through.equals(this);
+            var taken = inode.unsynced.stream().filter(isCovered).toList();
+            inode.unsynced.removeIf(isCovered);
+            return taken;
         }
 
         /// As Linux does after a failed sync: the cache keeps the bytes, of which only some are on the disk, and no
         /// later sync writes the others.
         private void forgetUnsynced() {
             int mood = chance.below(4);
-            for (var written : inode.unsynced)
+            for (var written : takeUnsynced())
                 keepRandomly(inode, written, mood);
-            inode.unsynced.clear();
         }
 
         @Override

@@ -28,35 +28,25 @@ final class DirectIo {
                 Disk.BLOCK_BYTES).asByteBuffer();
     }
 
-    /// Opens a second channel to a file.
+    /// Opens an existing file to write whole blocks.
     ///
-    /// @param probe whole blocks of memory, aligned like those that will be written
     /// @return null if the file system does not support it, or needs larger blocks
-    static @Nullable FileChannel open(Path path, ByteBuffer probe) throws IOException {
-        if (OPTION == null) return null;
-        FileChannel opened = null;
-        try {
-            opened = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE,
-                    OPTION);
-            // The file system reports its requirements only when the channel is used. If the file
-            // itself cannot be read, the caller's next read reports it.
-            opened.read(probe, 0);
-            return opened;
-        } catch (IOException | UnsupportedOperationException unfit) {
-            if (opened != null) opened.close();
-            return null;
-        }
+    static @Nullable FileChannel openToWrite(Path path) throws IOException {
+        return openWith(path, StandardOpenOption.WRITE);
     }
 
-    /// Opens a file to read whole blocks.
-    ///
-    /// @return null if the file system does not support it, or needs larger blocks
+    /// Like [#openToWrite], to read.
     static @Nullable FileChannel openToRead(Path path) throws IOException {
+        return openWith(path, StandardOpenOption.READ);
+    }
+
+    private static @Nullable FileChannel openWith(Path path, OpenOption mode) throws IOException {
         if (OPTION == null) return null;
         FileChannel opened = null;
         try (var arena = Arena.ofConfined()) {
-            opened = FileChannel.open(path, StandardOpenOption.READ, OPTION);
-            // Behind the end, so that a bad sector cannot fail the probe.
+            opened = FileChannel.open(path, StandardOpenOption.READ, mode, OPTION);
+            // The file system reports its requirements only when the channel is used. The read is
+            // behind the end, so that a bad sector cannot fail it.
             opened.read(blocksFor(1, arena),
                     (opened.size() & -Disk.BLOCK_BYTES) + Disk.BLOCK_BYTES);
             return opened;

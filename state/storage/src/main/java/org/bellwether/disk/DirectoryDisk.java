@@ -16,12 +16,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.bellwether.disk.Disk.Lane;
 import org.jspecify.annotations.Nullable;
 
 /// A real directory. Only its owner can read the files. While this object is open, the locked file
 /// `lock` keeps other processes out.
 ///
-/// *Threads.* One at a time. It must not be interrupted, because Java closes a file whose reader or
+/// *Threads.* One at a time, except for lanes. It must not be interrupted, because Java closes a file whose reader or
 /// writer is interrupted.
 public final class DirectoryDisk implements Disk, AutoCloseable {
     private static final String LOCK = "lock";
@@ -85,6 +86,19 @@ public final class DirectoryDisk implements Disk, AutoCloseable {
     @Override
     public ReadableFile openUncached(String name) throws IOException {
         return UncachedFile.open(directory.resolve(name));
+    }
+
+    @Override
+    public @Nullable Lane openLane(String name) throws IOException {
+        var path = directory.resolve(name);
+        var channel = DirectIo.openToWrite(path);
+        return channel == null ? null : new DirectLane(channel, failed -> explain(failed, path));
+    }
+
+    @Override
+    public boolean gainsFromLanes(String scratch) throws IOException {
+        return Files.size(directory.resolve(scratch)) >= LaneProbe.FILE_BYTES
+                && LaneProbe.run(this, scratch);
     }
 
     /// An operator may delete the empty file `lock` without noticing any harm, but not this file.
@@ -243,7 +257,7 @@ public final class DirectoryDisk implements Disk, AutoCloseable {
             }
             if (!DirectIo.areWholeBlocks(at, end)) return channel;
             if (blocks == null) {
-                var direct = DirectIo.open(path, stage.clear().limit(BLOCK_BYTES));
+                var direct = DirectIo.openToWrite(path);
                 blocks = direct == null ? channel : direct;
             }
             return blocks;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One directory of files without subdirectories. [DirectoryDisk] is a real one; the simulation uses one that
 /// loses, tears, fails and hangs.
@@ -34,6 +35,20 @@ public interface Disk {
     default ReadableFile openUncached(String name) throws IOException {
         if (!names().contains(name)) throw new NoSuchFileException(name);
         return open(name);
+    }
+
+    /// Opens a [Lane] to an existing file.
+    ///
+    /// @return null if the file system cannot write past the page cache
+    default @Nullable Lane openLane(String name) throws IOException {
+        return null;
+    }
+
+    /// Measures whether this disk is slow, and yet as fast for several [lanes][Lane] as for one.
+    ///
+    /// @param scratch a synced file, in which any bytes may become zeros
+    default boolean gainsFromLanes(String scratch) throws IOException {
+        return false;
     }
 
     /// Renames a file and replaces `to` if it exists. Neither file may be open.
@@ -99,6 +114,26 @@ public interface Disk {
         void write(ByteBuffer[] from, long at) throws IOException;
 
         void sync() throws IOException;
+    }
+
+    /// Lets a thread write and sync a file while others do so too. Writes that are under way together
+    /// must share no block.
+    ///
+    /// Each lane opens the file for itself. Linux reports a failed write once for each open file, so
+    /// no lane can take the error of another.
+    interface Lane extends AutoCloseable {
+        int BYTES_MAX = 256 << 10;
+
+        /// Writes whole blocks, with at most [#BYTES_MAX].
+        ///
+        /// @throws DiskFullException if there is no space; some of the bytes may have been written
+        void write(ByteBuffer[] from, long at) throws IOException;
+
+        /// Makes the writes of this lane durable.
+        void sync() throws IOException;
+
+        @Override
+        void close() throws IOException;
     }
 
     /// The disk has no free space. The only failure after which a disk can still be trusted.

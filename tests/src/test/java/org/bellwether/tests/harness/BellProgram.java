@@ -50,6 +50,8 @@ public final class BellProgram {
     private static final List<String> QUICK = List.of("-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC", "-Xmx256m", "--enable-native-access=ALL-UNNAMED",
             "-Dbellwether.password.rounds=1000", "-Dbellwether.test.checks=true",
+            // Tests within one JVM cover the log of a fast disk.
+            "-Dbellwether.test.lanes=true",
             // As in `./bell`. Otherwise Netty generates native calls and loads the Flight Recorder at every start.
             "--sun-misc-unsafe-memory-access=allow", "-Dio.netty.jfr.enabled=false",
             // Recorded profiles would make the JVM compile more than a short process needs.

@@ -1,5 +1,6 @@
 package org.bellwether.node.context;
 
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -11,6 +12,7 @@ import org.bellwether.raft.RandomSource;
 /// that a seed repeats a run.
 ///
 /// @param disk       runs calls of the log one after the other, outside the loop
+/// @param lanes      threads for the log's [flights][org.bellwether.log.Runway], or none
 /// @param background runs slow tasks one after the other, outside the loop: reading and writing
 ///                   whole tables
 /// @param urgent     the same for the tasks that writes wait for
@@ -18,18 +20,20 @@ import org.bellwether.raft.RandomSource;
 ///                   that they need
 /// @param wallMillis the wall clock in milliseconds since 1970
 /// @param ids        creates IDs for joining nodes: unique, and sortable by time
-public record Platform(Loop loop, Executor disk, Executor background, Executor urgent,
+public record Platform(Loop loop, Executor disk, List<Executor> lanes, Executor background,
+        Executor urgent,
         Executor scripts,
         RandomSource random,
         LongSupplier wallMillis, Supplier<NodeId> ids) {
-    /// Creates a platform with one executor for all slow tasks.
+    /// Creates a platform without lanes, and with one executor for all slow tasks.
     public Platform(Loop loop, Executor disk, Executor background, RandomSource random,
             LongSupplier wallMillis, Supplier<NodeId> ids) {
-        this(loop, disk, background, background, background, random, wallMillis, ids);
+        this(loop, disk, List.of(), background, background, background, random, wallMillis, ids);
     }
 
     public Platform withLoop(Loop other) {
-        return new Platform(other, disk, background, urgent, scripts, random, wallMillis, ids);
+        return new Platform(other, disk, lanes, background, urgent, scripts, random, wallMillis,
+                ids);
     }
 
     /// Returns a random start for a series of request IDs, so that a late reply to a request from

@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.bellwether.disk.Disk.DiskFullException;
 import org.bellwether.log.LogStore;
 import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.LogStore.LogSpace.Level;
+import org.bellwether.log.Runway;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.loop.Pauses;
 import org.bellwether.raft.Entry;
@@ -24,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes the log on the disk thread, in batches. While one batch is written and synced, the next one
 /// collects; so there is one sync per batch, and an entry waits for two syncs at most.
+///
+/// Where the disk gains by it, a batch does not wait, but joins the [Flights] under way. Any other work
+/// on the log waits until they have landed. The batch after it goes through the disk thread, and
+/// brings the next [Runway] along.
 ///
 /// Messages that promise durability are held back. They leave in order once the groups before them are
 /// synced.
@@ -42,6 +48,11 @@ public final class LogWriter {
     private static final long BYTES_PER_SLICE = 64 << 10;
     /// With less room, the next segment is prepared without pauses: it is the reserve for a full disk.
     private static final long AMPLE_BYTES = 16 << 20;
+
+    /// Flights are at least this far apart. That is within the 3,000 writes per second of a basic cloud
+    /// volume, and costs no more processor time than fewer batches would.
+    private static final long SPACING_NANOS_MIN = 500_000;
+    private static final long SPACING_NANOS_MAX = 10_000_000;
 
     private final LogStore log;
     private final Executor disk;
@@ -78,6 +89,26 @@ public final class LogWriter {
     /// Whether something was synced since [LogStore#recordSynced].
     private boolean hasUnnotedSync;
     private long notedNanos;
+
+    private List<Executor> lanes = List.of();
+    private BooleanSupplier allowsGaps = () -> false;
+    /// Null unless the end of the log is lent out.
+    private @Nullable Flights flights;
+    /// Whether no further flight may begin, because something waits for the disk thread.
+    private boolean isDraining;
+    private final List<Runnable> tasksAfterFlights = new ArrayList<>();
+    /// A runway is void if a task was given to the disk thread after its batch.
+    private long taskCount;
+    private boolean isReporting;
+    private boolean hasSpacingTimer;
+    /// A moving average.
+    private long syncNanos;
+    private long gapBytes;
+    /// Of the submitted bytes: those before the runway, those up to the last flight, and those up to
+    /// the last flight that has caused a step of [#prepare].
+    private long bytesBeforeFlights;
+    private long bytesThroughFlights;
+    private long bytesAtPrepare;
 
     /// Groups that are written and synced together.
     private static final class Batch {
@@ -136,9 +167,18 @@ public final class LogWriter {
         this.failed = failed;
     }
 
+    /// Lets batches overlap, where the disk gains by it.
+    ///
+    /// @param threads     one for each of [Runway#LANES], or none
+    /// @param mayHaveGaps asked before each batch
+    public void useLanes(List<Executor> threads, BooleanSupplier mayHaveGaps) {
+        lanes = threads;
+        allowsGaps = mayHaveGaps;
+    }
+
     public void submit(@Nullable Persist group, List<Envelope> promises) {
         if (stopped) return;
-        if (group == null && nextGroups.isEmpty() && !busy) {
+        if (group == null && nextGroups.isEmpty() && !isBusy()) {
             if (!promises.isEmpty()) owner().release(promises);
             return;
         }
@@ -147,7 +187,115 @@ public final class LogWriter {
             submittedBytes += bytesOf(group.entries());
         }
         nextPromises.addAll(promises);
-        if (!busy) writeNextBatch();
+        advance();
+    }
+
+    private boolean isBusy() {
+        return busy || flights != null && !flights.isEmpty();
+    }
+
+    /// Begins the work that waits, as far as it need not wait any longer.
+    private void advance() {
+        if (isReporting) return;
+        var current = flights;
+        if (current != null) {
+            isDraining |= stopped || current.hasFailed() || !mayOverlap();
+            if (!isDraining && fly(current)) return;
+            isDraining = true;
+            if (current.areRunning()) return;
+            handBack(current);
+        }
+        if (!busy && !stopped && (!nextGroups.isEmpty() || !nextPromises.isEmpty()))
+            writeNextBatch();
+    }
+
+    /// A disk with little space has none for gaps.
+    private boolean mayOverlap() {
+        return !lanes.isEmpty() && !isNearlyFull() && allowsGaps.getAsBoolean();
+    }
+
+    /// @return false if the waiting groups need the disk thread
+    private boolean fly(Flights current) {
+        var promises = nextPromises;
+        if (nextGroups.isEmpty()) {
+            if (promises.isEmpty()) return true;
+            nextPromises = new ArrayList<>();
+            if (current.isEmpty())
+                owner().release(promises);
+            else
+                current.holdBack(promises);
+            return true;
+        }
+        if (!current.hasFreeLane() || isTooSoon(current)) return true;
+        if (current.isEmpty()) busySinceNanos = loop.nanoTime();
+        var flight = current.begin(nextGroups, promises);
+        if (flight == null) return false;
+        nextGroups = new ArrayList<>();
+        nextPromises = new ArrayList<>();
+        batchBytes = submittedBytes - bytesThroughFlights;
+        gapBytes += flight.gapBytes();
+        submittedBytes += flight.gapBytes();
+        bytesThroughFlights = submittedBytes;
+        if (bytesThroughFlights - bytesAtPrepare >= BYTES_PER_SLICE) prepareBesideFlights();
+        startCompactions();
+        return true;
+    }
+
+    /// The leader spaces the batches, but its disk may be much faster than this one.
+    private boolean isTooSoon(Flights current) {
+        if (current.isEmpty()) return false;
+        long left = current.newestNanos() + spacingNanos() / 2 - loop.nanoTime();
+        if (left > 0 && !hasSpacingTimer) {
+            hasSpacingTimer = true;
+            loop.schedule(Duration.ofNanos(left), () -> {
+                hasSpacingTimer = false;
+                advance();
+            });
+        }
+        return left > 0;
+    }
+
+    /// Returns how far apart batches should be, so that each finds a lane; 0 if they do not overlap now.
+    public long spacingNanos() {
+        if (flights == null || isDraining) return 0;
+        return Math.clamp(syncNanos / (lanes.size() - 1), SPACING_NANOS_MIN, SPACING_NANOS_MAX);
+    }
+
+    private void open(Runway runway, long submitted) {
+        bytesBeforeFlights = submitted;
+        bytesThroughFlights = submitted;
+        isDraining = false;
+        flights = new Flights(runway, lanes, loop, new Flights.Listener() {
+            @Override
+            public void landed(Synced synced, List<Envelope> promises, long beganNanos) {
+                // A pause may have moved it.
+                if (beganNanos - busySinceNanos > 0) busySinceNanos = beganNanos;
+                batchSynced(synced, promises);
+            }
+
+            @Override
+            public void ended() {
+                advance();
+            }
+
+            @Override
+            public void failed(Throwable failure) {
+                failed.accept(failure);
+            }
+        });
+    }
+
+    private void handBack(Flights ended) {
+        flights = null;
+        onDisk(ended::handBack);
+        var blocked = ended.blockedPromises();
+        if (blocked != null) {
+            var rest = new Batch(List.of(), blocked, bytesThroughFlights);
+            rest.finished = false;
+            write(rest);
+        }
+        tasksAfterFlights.forEach(this::execute);
+        tasksAfterFlights.clear();
     }
 
     private void writeNextBatch() {
@@ -155,14 +303,19 @@ public final class LogWriter {
         var promises = nextPromises;
         nextGroups = new ArrayList<>();
         nextPromises = new ArrayList<>();
-        var compactions = waitingCompactions;
-        waitingCompactions = new ArrayList<>();
         if (groups.isEmpty()) {
             // These promises arrived during the last sync, without a group of their own.
             owner().release(promises);
             return;
         }
         write(new Batch(groups, promises, submittedBytes));
+        startCompactions();
+    }
+
+    private void startCompactions() {
+        if (waitingCompactions.isEmpty()) return;
+        var compactions = waitingCompactions;
+        waitingCompactions = new ArrayList<>();
         compactions.forEach(Runnable::run);
     }
 
@@ -175,6 +328,8 @@ public final class LogWriter {
             batchBytes += bytesOf(group.entries());
         // Two tasks, so that a simulated disk can lose power between write and sync.
         onDisk(() -> batch.write(log));
+        boolean wantsRunway = mayOverlap();
+        long lastTask = taskCount + 1;
         onDisk(() -> {
             var synced = batch.sync(log);
             if (synced == null) {
@@ -182,21 +337,25 @@ public final class LogWriter {
                 loop.execute(() -> block(batch));
                 return;
             }
-            loop.execute(() -> batchSynced(synced, batch.promises));
+            var runway = wantsRunway ? log.runway() : null;
+            loop.execute(() -> {
+                batchSynced(synced, batch.promises);
+                busy = false;
+                unsyncedBatch = null;
+                if (runway != null && taskCount == lastTask) open(runway, batch.submitted);
+                advance();
+            });
             // Each sync may have used up a segment. A full disk must show before the next one is needed.
             if (!mayPrepareSlowly(reportedSpace)
                     || batch.submitted - reportedBytes >= BYTES_PER_SLICE)
-                prepareOnDisk(batch.submitted);
+                prepareAfterBatch(batch.submitted);
         });
     }
 
     private void block(Batch batch) {
         blockedBatch = batch;
         // Compaction frees the space that the batch needs, so it must not wait behind the batch.
-        if (mayCompact()) {
-            waitingCompactions.forEach(Runnable::run);
-            waitingCompactions = new ArrayList<>();
-        }
+        if (mayCompact()) startCompactions();
         prepared(LogSpace.NONE, batch.submitted);
     }
 
@@ -208,14 +367,18 @@ public final class LogWriter {
     }
 
     private void batchSynced(Synced synced, List<Envelope> promises) {
+        long nanos = loop.nanoTime() - busySinceNanos;
         recentSyncs.add(busySinceNanos, loop.nanoTime());
-        syncListener.accept(loop.nanoTime() - busySinceNanos);
-        // Still busy during this call: new messages must not overtake those that wait.
-        owner().synced(synced, promises);
-        busy = false;
-        unsyncedBatch = null;
+        syncNanos += (Math.min(nanos, Runway.LANES * SPACING_NANOS_MAX) - syncNanos) / 16;
+        syncListener.accept(nanos);
         hasUnnotedSync = true;
-        if (!stopped && (!nextGroups.isEmpty() || !nextPromises.isEmpty())) writeNextBatch();
+        // New messages must not overtake those that wait.
+        isReporting = true;
+        try {
+            owner().synced(synced, promises);
+        } finally {
+            isReporting = false;
+        }
     }
 
     /// Reads entries on the disk thread.
@@ -246,10 +409,14 @@ public final class LogWriter {
     }
 
     /// @param submitted bytes of all records given to the log before
-    private void prepareOnDisk(long submitted) throws Exception {
+    private void prepareAfterBatch(long submitted) throws IOException {
         var now = log.prepare();
         // Usually nothing changed, and a report would wake the loop after each sync.
-        if (now.level() == reportedSpace.level() && !now.isFull() && !now.isPreparing()) return;
+        if (now.level() != reportedSpace.level() || now.isFull() || now.isPreparing())
+            report(now, submitted);
+    }
+
+    private void report(LogSpace now, long submitted) {
         reportedSpace = now;
         reportedBytes = submitted;
         loop.execute(() -> prepared(now, submitted));
@@ -272,17 +439,30 @@ public final class LogWriter {
         return nowNanos - busySinceNanos >= IDLE_NANOS;
     }
 
+    /// The one task that need not wait for flights. The log does not know their bytes yet.
     private void prepare() {
         if (preparing || stopped) return;
         preparing = true;
-        long submitted = submittedBytes;
-        onDisk(() -> prepareOnDisk(submitted));
+        long submitted = flights == null ? submittedBytes : bytesThroughFlights;
+        long flown = flights == null ? 0 : submitted - bytesBeforeFlights;
+        disk.execute(reportingFailure(() -> {
+            var now = log.prepare();
+            report(new LogSpace(now.level(), Math.max(0, now.bytesLeft() - flown)), submitted);
+        }));
+    }
+
+    private void prepareBesideFlights() {
+        if (!preparing) bytesAtPrepare = bytesThroughFlights;
+        prepare();
     }
 
     /// Called regularly. Tries a full disk again after `retry`, and notes how far the log is synced.
     public void tick(long nowNanos, Duration retry) {
         if (stopped) return;
-        if (hasUnnotedSync && !busy && !space.isFull() && isTimeToNote(nowNanos)) {
+        // A full disk must also show while flights are small and rare.
+        if (flights != null && bytesThroughFlights > bytesAtPrepare && !space.isPreparing())
+            prepareBesideFlights();
+        if (hasUnnotedSync && !isBusy() && !space.isFull() && isTimeToNote(nowNanos)) {
             hasUnnotedSync = false;
             notedNanos = nowNanos;
             onDisk(log::recordSynced);
@@ -293,7 +473,7 @@ public final class LogWriter {
         if (batch != null) {
             blockedBatch = null;
             write(batch);
-        } else if (!busy) {
+        } else if (!isBusy()) {
             prepare();
         }
     }
@@ -362,14 +542,21 @@ public final class LogWriter {
         return bytes;
     }
 
+    /// Returns the size of all gaps that this process has left in the log.
+    public long gapBytes() {
+        return gapBytes;
+    }
+
     /// Returns the size of the batch that was last given to the disk.
     public long batchBytes() {
         return batchBytes;
     }
 
-    /// Returns for how long the current batch has been on its way to the disk, or 0 if there is none.
+    /// Returns for how long the oldest batch has been on its way to the disk, or 0 if there is none.
     public long unsyncedNanos(long nowNanos) {
-        return busy ? nowNanos - busySinceNanos : 0;
+        if (!isBusy()) return 0;
+        long nanos = nowNanos - busySinceNanos;
+        return flights == null ? nanos : Math.min(nanos, nowNanos - flights.oldestNanos());
     }
 
     /// A long pause does not count for [#hasHungFor], because the disk thread has stood still too.
@@ -378,9 +565,9 @@ public final class LogWriter {
                 pause -> busySinceNanos = Math.min(busySinceNanos + pause, loop.nanoTime()));
     }
 
-    /// Whether the current batch has been on its way to the disk for at least this long.
+    /// Whether the oldest batch has been on its way to the disk for at least this long.
     public boolean hasHungFor(Duration time, long nowNanos) {
-        return busy && nowNanos - busySinceNanos >= time.toNanos();
+        return isBusy() && unsyncedNanos(nowNanos) >= time.toNanos();
     }
 
     /// Accepts no more work, but writes and syncs the waiting groups, because the node may have
@@ -394,10 +581,8 @@ public final class LogWriter {
         nextGroups.add(new Persist(null, 0, List.of(), commitIndex));
         var last = new Batch(List.copyOf(nextGroups), List.of(), submittedBytes);
         onDisk(() -> {
-            if (earlier != null) {
-                earlier.write(log);
-                if (!earlier.finished) return;
-            }
+            if (earlier != null) earlier.write(log);
+            if (!(earlier == null ? log.finish() : earlier.finished)) return;
             last.write(log);
             if (last.sync(log) == null) return;
             log.recordSynced();
@@ -416,7 +601,7 @@ public final class LogWriter {
 
     public void close(Runnable closed) {
         stop();
-        disk.execute(() -> {
+        execute(() -> {
             try {
                 log.close();
             } catch (Exception failure) {
@@ -439,17 +624,27 @@ public final class LogWriter {
     }
 
     private void onDisk(DiskTask task) {
-        disk.execute(() -> {
+        execute(reportingFailure(task));
+    }
+
+    private void execute(Runnable task) {
+        if (flights == null) {
+            taskCount++;
+            disk.execute(task);
+        } else {
+            tasksAfterFlights.add(task);
+            isDraining = true;
+            advance();
+        }
+    }
+
+    private Runnable reportingFailure(DiskTask task) {
+        return () -> {
             try {
                 task.run();
             } catch (Throwable failure) {
                 loop.execute(() -> failed.accept(failure));
             }
-        });
-    }
-
-    @FunctionalInterface
-    private interface DiskTask {
-        void run() throws Exception;
+        };
     }
 }

@@ -1,7 +1,5 @@
 package org.bellwether.node.redelivery;
 
-import org.bellwether.store.KeySelection;
-import org.bellwether.store.Quota;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,7 +30,9 @@ import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.redelivery.PopDelivery.State;
 import org.bellwether.raft.Raft;
+import org.bellwether.store.KeySelection;
 import org.bellwether.store.NodeLimits;
+import org.bellwether.store.Quota;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -90,6 +90,16 @@ public final class Checkpointer {
         return bytesApplied;
     }
 
+    /// Returns by how much the log has grown since the start of this process.
+    public long logBytes() {
+        return bytesApplied + logWriter.gapBytes();
+    }
+
+    /// Whether the log keeps entries only because the backups lack them.
+    public boolean areBackupsBehind() {
+        return heldAfter < olderThanKeepTime;
+    }
+
     void holdAfter(long index) {
         heldAfter = index;
     }
@@ -128,13 +138,13 @@ public final class Checkpointer {
     ///                   keeps everything
     public void onHeartbeat(Raft raft, boolean installing, boolean suspected, long nowNanos) {
         if (samples.isEmpty() || nowNanos - samples.getLast().nanos >= SECOND)
-            samples.addLast(new Sample(nowNanos, storage.appliedIndex(), bytesApplied));
+            samples.addLast(new Sample(nowNanos, storage.appliedIndex(), logBytes()));
         while (samples.size() > 1 && isPast(samples.getFirst(), nowNanos))
             olderThanKeepTime = samples.removeFirst().applied;
         if (!flushing && !installing && context.tablesAreTrusted()
                 && nowNanos - retryNanos >= 0 && isFlushDue(nowNanos))
             flush(nowNanos);
-        source.advanceHolds(raft, new LogMark(storage.appliedIndex(), bytesApplied));
+        source.advanceHolds(raft, new LogMark(storage.appliedIndex(), logBytes()));
         if (storage.needsDiskSpace()) source.cancelOutdatedTransfers(raft);
         if (!compacting && dropThrough > 0)
             compact(Math.min(dropThrough, raft.appliedAndSyncedIndex()), 0, _ -> dropThrough = 0);
@@ -144,7 +154,7 @@ public final class Checkpointer {
 
     private boolean isPast(Sample sample, long nowNanos) {
         return nowNanos - sample.nanos > config.keepTime().toNanos()
-                || bytesApplied - sample.bytes > config.keepBytesMax();
+                || logBytes() - sample.bytes > config.keepBytesMax();
     }
 
     private boolean isFlushDue(long nowNanos) {
@@ -154,7 +164,7 @@ public final class Checkpointer {
         if (storage.durableIndex() < discardThrough && discardThrough <= storage.appliedIndex())
             return true;
         boolean forSpace = logWriter.isFull() && nowNanos - flushNanos >= RETRY_NANOS;
-        return forSpace || bytesApplied - bytesAtFlush >= flushBytes()
+        return forSpace || logBytes() - bytesAtFlush >= flushBytes()
                 || wasQuiet(nowNanos);
     }
 
@@ -175,7 +185,7 @@ public final class Checkpointer {
 
     private void flush(long nowNanos) {
         flushing = true;
-        long bytes = bytesApplied - (wasQuiet(nowNanos) ? staggerBytes : 0);
+        long bytes = logBytes() - (wasQuiet(nowNanos) ? staggerBytes : 0);
         flushNanos = nowNanos;
         long rewrites = rewritesWanted;
         flusher.flush(() -> {

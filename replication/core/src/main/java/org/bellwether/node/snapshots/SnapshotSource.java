@@ -93,14 +93,14 @@ public final class SnapshotSource implements TableReader {
         long bytes;
 
         OutgoingTransfer(NodeId to, long transfer, View view, SnapshotHead head,
-                long bytesApplied) {
+                long logBytes) {
             this.slices = new SliceEncoder(view, config.sliceBytes(), sum);
             this.to = to;
             this.transfer = transfer;
             this.view = view;
             this.head = head;
             this.startedNanos = loop.nanoTime();
-            this.hold = new CatchUpHold(new LogMark(head.position().index(), bytesApplied),
+            this.hold = new CatchUpHold(new LogMark(head.position().index(), logBytes),
                     config.keepBytesMax());
             this.usedNanos = startedNanos;
             sent.add(new PeerMessage.SnapshotBegin(transfer, head, bytesOf(head)));
@@ -121,12 +121,12 @@ public final class SnapshotSource implements TableReader {
         this.nextSliceNanos = loop.nanoTime();
     }
 
-    /// @param bytesApplied size of all entries applied since the start of this process
-    public void requested(NodeId from, PeerMessage.SnapshotRequest request, long bytesApplied) {
+    /// @param logBytes see [Checkpointer#logBytes]
+    public void requested(NodeId from, PeerMessage.SnapshotRequest request, long logBytes) {
         var sending = transfers.get(from);
         boolean same = sending != null && sending.transfer == request.transfer();
         if (request.part() == 0 && !same) {
-            begin(from, request.transfer(), bytesApplied);
+            begin(from, request.transfer(), logBytes);
             return;
         }
         if (sending == null || !same) {
@@ -150,7 +150,7 @@ public final class SnapshotSource implements TableReader {
         return applied >= raft.base().index() && applied <= raft.appliedIndex();
     }
 
-    private void begin(NodeId from, long transfer, long bytesApplied) {
+    private void begin(NodeId from, long transfer, long logBytes) {
         var before = transfers.remove(from);
         if (before != null) close(before);
         var raft = context.raft();
@@ -169,7 +169,7 @@ public final class SnapshotSource implements TableReader {
         var view = storage.view();
         var head = new SnapshotHead(raft.termAt(applied), context.appliedMembership(),
                 view.metadata());
-        var sending = new OutgoingTransfer(from, transfer, view, head, bytesApplied);
+        var sending = new OutgoingTransfer(from, transfer, view, head, logBytes);
         transfers.put(from, sending);
         holds.put(from, sending.hold);
         log.debug("sending a snapshot of {} keys at log position {} to {}", head.metadata().keys(),

@@ -276,6 +276,10 @@ public final class StateMaintenance {
         checkpointer.saveBeforeStop(done);
     }
 
+    public boolean areBackupsBehind() {
+        return checkpointer.areBackupsBehind();
+    }
+
     /// Returns the size of all entries applied since the start of this process.
     public long bytesApplied() {
         return checkpointer.bytesApplied();
@@ -289,7 +293,7 @@ public final class StateMaintenance {
     public void received(NodeId from, PeerMessage.OfSnapshot message) {
         switch (message) {
             case PeerMessage.SnapshotRequest request ->
-                source.requested(from, request, checkpointer.bytesApplied());
+                source.requested(from, request, checkpointer.logBytes());
             case PeerMessage.SnapshotBegin begin -> fetch.received(from, begin);
             case PeerMessage.SnapshotSlice slice -> fetch.received(from, slice);
             case PeerMessage.SnapshotDeclined(long transfer) -> source.declined(from, transfer);

@@ -1,6 +1,7 @@
 package org.bellwether.node.writes;
 
 import java.time.Duration;
+import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Raft;
 import org.bellwether.store.NodeLimits;
@@ -8,19 +9,22 @@ import org.bellwether.store.NodeLimits;
 /// Decides for how long a leader collects writes. Each batch costs every node a message, a sync and
 /// a commit to its storage. So while one batch is on its way, the next one grows: for
 /// [NodeLimits#BATCH_WAIT], and then until the leader's disk is free. Before that, it would only wait
-/// in the disk's queue, where no write can join it.
+/// in the disk's queue, where no write can join it. If the disk takes several batches at once, they
+/// are [spread][LogWriter#spacingNanos] over the time of a sync instead.
 final class BatchPace {
     private static final long WAIT_NANOS = NodeLimits.BATCH_WAIT.toNanos();
     /// Batches that are this far apart cost little.
     private static final long DISK_WAIT_NANOS = Duration.ofMillis(10).toNanos();
 
     private final Loop loop;
+    private final LogWriter log;
     private final WriteStages stages;
     private final DelayedTurn timer;
     private long appendedNanos;
 
     BatchPace(WriteParts parts, WriteStages stages) {
         this.loop = parts.loop();
+        this.log = parts.log();
         this.stages = stages;
         this.timer = new DelayedTurn(parts);
         this.appendedNanos = loop.nanoTime() - DISK_WAIT_NANOS;
@@ -32,9 +36,12 @@ final class BatchPace {
         if (stages.appended.entryCount() == 0 || stages.inbox.bytes() >= NodeLimits.BATCH_BYTES)
             return false;
         long waitedNanos = loop.nanoTime() - appendedNanos;
-        if (waitedNanos < DISK_WAIT_NANOS && awaitsDisk(raft)) return true;
-        if (waitedNanos >= WAIT_NANOS) return false;
-        timer.schedule(WAIT_NANOS - waitedNanos);
+        long spacingNanos = log.spacingNanos();
+        if (spacingNanos == 0 && waitedNanos < DISK_WAIT_NANOS && awaitsDisk(raft)) return true;
+        if (spacingNanos == 0 || spacingNanos > WAIT_NANOS && !awaitsDisk(raft))
+            spacingNanos = WAIT_NANOS;
+        if (waitedNanos >= spacingNanos) return false;
+        timer.schedule(spacingNanos - waitedNanos);
         return true;
     }
 

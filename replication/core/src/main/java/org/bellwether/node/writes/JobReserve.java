@@ -1,6 +1,5 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.api.Bytes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.jobs.JobPayloads;
 import org.bellwether.machine.redelivery.WorkerSigns;

@@ -1,6 +1,5 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.store.KeySelection;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
@@ -18,6 +17,7 @@ import org.bellwether.raft.Raft;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
+import org.bellwether.store.KeySelection;
 import org.bellwether.store.NodeLimits;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,6 @@
 package org.bellwether.node.writes;
 
 import java.util.function.Consumer;
-import org.bellwether.store.KeySelection;
 import java.util.function.Supplier;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.Machine;
@@ -12,6 +11,7 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
 import org.bellwether.node.eviction.Eviction;
+import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
@@ -19,6 +19,7 @@ import org.bellwether.node.queues.QueueMonitor;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.storage.Storage;
+import org.bellwether.store.KeySelection;
 import org.bellwether.transport.Transport;
 
 /// The parts of the node with which the write path works.
@@ -26,7 +27,7 @@ import org.bellwether.transport.Transport;
 /// @param onWorkerRefused runs before a write that may secure a job is refused for lack of space;
 ///                        see [PeerMessage.WorkerRefused]
 public record WriteParts(NodeSettings settings, Platform platform, LocalState state,
-        Transport transport, WriteOrder order, NodeContext context, EventLog events,
+        Transport transport, LogWriter log, WriteOrder order, NodeContext context, EventLog events,
         ClusterMonitor cluster, Slicing slicing, LeaderReads reads, WriteSafeguards safeguards,
         SentRequests sent, UnknownOutcomes unknown, Eviction eviction,
         QueueMonitor queues, Supplier<WaitingCalls> waits, Consumer<KeySelection> onWorkerRefused) {
