@@ -16,7 +16,6 @@ import org.bellwether.archive.importing.copy.KeyRules;
 import org.bellwether.archive.importing.copy.ReplicatedCommand;
 import org.bellwether.archive.importing.copy.SortedLoad;
 import org.bellwether.redis.dump.RdbFileReader;
-import org.bellwether.server.directory.BackupFile.Summary;
 import org.jspecify.annotations.Nullable;
 
 /// Loads RDB files and AOFs into the tables of a new node that is not running. A failure spoils those,
