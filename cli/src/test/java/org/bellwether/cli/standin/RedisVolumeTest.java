@@ -115,6 +115,15 @@ class RedisVolumeTest {
     }
 
     @Test
+    void importsAnAofThatIsLongerThanAnyBuffer() throws Exception {
+        write(AOF, commands("SET renewed v PXAT 1") + commands("INCR k").repeat(20_000)
+                + commands("PERSIST renewed"));
+        prepare();
+        assertEquals("20000", ask("GET", "k"));
+        assertEquals("v", ask("GET", "renewed"));
+    }
+
+    @Test
     void refusesOtherCorruption() {
         writeParts(commands("SET k a") + TORN, commands("SET k b"));
         assertNothingImported("ends too early. Nothing was imported", this::prepare);

@@ -127,10 +127,9 @@ public final class LogCheck {
                     at += RecordHeader.ALIGNMENT;
                     continue;
                 }
-                long unreadable = bad < 0 ? 0 : at - header.gap() - bad;
-                if (unreadable > 0) {
+                if (bad >= 0 && !(at - bad == header.gap() && reader.areZeros(bad, header.gap()))) {
                     findings.add(new Finding(name, bad, "%d bytes before the record of index %d"
-                            .formatted(unreadable, header.position().index())
+                            .formatted(at - bad, header.position().index())
                             + " cannot be read"));
                 }
                 bad = -1;

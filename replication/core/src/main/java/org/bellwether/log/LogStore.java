@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The ordered log and the ballot, on disk or in a test's memory.
 ///
-/// *Threads.* One thread at a time calls it: the disk thread. *Failure.* If a method throws, the
+/// *Threads.* One thread at a time calls it: the disk thread, through the node's `LogWriter`, which
+/// knows whether a [Runway] is out.
+///
+/// *Failure.* If a method throws, the
 /// node stops. The log never guesses, and never repeats a failed sync, because the next `fsync` may
 /// wrongly succeed. A full disk is not a failure; see [#prepare].
 public interface LogStore extends AutoCloseable {

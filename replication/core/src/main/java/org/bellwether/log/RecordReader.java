@@ -52,8 +52,13 @@ final class RecordReader {
     RecordHeader headerAfter(long end) throws IOException {
         var header = header(end);
         int gap = header == null ? LastBlock.missing(end) : 0;
+        if (gap > 0 && (end + gap > limit || !areZeros(end, gap))) return null;
         if (gap > 0) header = header(end + gap);
-        return header != null && header.gap() == gap ? header : null;
+        return header != null && header.gap() == gap  ? header : null;
+    }
+
+    boolean areZeros(long from, int count) throws IOException {
+        return endOfZeros(from, from + count) == from + count;
     }
 
     /// The position in the file after a record.

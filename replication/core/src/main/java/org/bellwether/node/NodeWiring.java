@@ -258,11 +258,11 @@ final class NodeWiring {
                     : machine.version();
         }
 
-        /// Until version 10, the node can go back to a release that knows no gaps. And while the backups
-        /// are behind, gaps would use up the log that is kept for them.
+        /// Until version 10, the node can go back to a release that knows no gaps. And gaps would use up
+        /// the log that is held for a backup or a snapshot.
         boolean allowsGaps() {
             return parts.state().machine().version() >= RulesVersion.V10
-                    && !maintenance.areBackupsBehind();
+                    && !maintenance.isLogHeld();
         }
 
         /// The start and the repair of the storage apply entries from the log on disk.

@@ -149,6 +149,15 @@ class RunwayTest {
     }
 
     @Test
+    void aGapMustConsistOfZeros() throws IOException {
+        flyMany();
+        disk.bytes(FIRST_SEGMENT)[3 * Disk.BLOCK_BYTES - 1] = 1;
+        assertNotNull(log.segmentFiles().getFirst().findCorruption(() -> {}));
+        assertFalse(LogCheck.run(disk).findings().isEmpty());
+        assertThrows(CorruptLogException.class, this::reopened);
+    }
+
+    @Test
     void flightsThatLackSpaceAreRepeatedInTheirPlaces() throws IOException {
         var first = begin(10, true);
         var second = begin(10, false);

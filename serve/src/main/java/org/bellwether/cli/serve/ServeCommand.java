@@ -135,6 +135,7 @@ public final class ServeCommand implements Runnable {
         mayReturn = wanted.mayReturn();
         var warning = heapWarning(MemoryBudget.ofProcess().heapBytes());
         if (warning != null) log.warn("{}", warning);
+        HeapSizer.start();
         try (var owner = DirectoryOwner.keep(wanted.dir());
                 var start = new ServeStart(options, wanted, steps, manager, why -> {
                     if (idleAfter(why, log)) return;
@@ -159,7 +160,6 @@ public final class ServeCommand implements Runnable {
         var addresses = start.addresses();
         if (addresses.host() != null) ListenHost.remember(options.directory(), addresses.host());
         options.bootstrap.watchClusterFile(server);
-        HeapSizer.start();
         if (nextStart != null) nextStart.addChecksTo(server);
         running = new Running(server, start);
         var signals = StopSignals.install();

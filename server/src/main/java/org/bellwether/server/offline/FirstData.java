@@ -1,5 +1,7 @@
 package org.bellwether.server.offline;
 
+import org.bellwether.api.Refusal;
+import org.bellwether.storage.StorageFullException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -103,6 +105,9 @@ public final class FirstData implements DirectImport.Target, AutoCloseable {
         try (var host = new Host()) {
             replay.awaitRoom();
             return machine.write(command, new Stamp(millis, millis), limits, host);
+        } catch (StorageFullException full) {
+            return new Outcome.Refused(new Refusal.StorageFull(
+                    "the storage engine is out of space, on disk or in memory"));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

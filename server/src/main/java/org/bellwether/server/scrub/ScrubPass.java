@@ -212,9 +212,8 @@ final class ScrubPass {
         });
     }
 
-    /// The loop submits the task, so that it never comes between a write of the log and its sync.
     private <T> T onDisk(Callable<T> task) {
-        return await(work -> runOnLoop(() -> directory.disk().execute(work)), task);
+        return await(work -> runOnLoop(() -> node.useLog(work)), task);
     }
 
     /// Stops waiting when the scrub is closed, because the disk may hang.

@@ -119,8 +119,8 @@ public interface Disk {
     /// Lets a thread write and sync a file while others do so too. Writes that are under way together
     /// must share no block.
     ///
-    /// Each lane opens the file for itself. Linux reports a failed write once for each open file, so
-    /// no lane can take the error of another.
+    /// Each lane opens the file for itself. Linux reports a failed write-back once for each open file,
+    /// so no lane can take that error from another.
     interface Lane extends AutoCloseable {
         int BYTES_MAX = 256 << 10;
 

@@ -28,7 +28,7 @@ final class LaneProbe {
     private static final int ROUNDS_MAX = 16;
     private static final long NANOS_MAX = Duration.ofMillis(500).toNanos();
     /// Lets tests use lanes on a fast disk.
-    private static final boolean IS_FORCED = Boolean.getBoolean("bellwether.test.lanes");
+    private static final String FORCED = "bellwether.test.lanes";
 
     private LaneProbe() {}
 
@@ -40,7 +40,7 @@ final class LaneProbe {
                 if (lane == null) return false;
                 lanes.add(lane);
             }
-            return IS_FORCED || isSlowAndParallel(lanes, threads);
+            return Boolean.getBoolean(FORCED) || isSlowAndParallel(lanes, threads);
         } finally {
             for (var lane : lanes)
                 lane.close();

@@ -145,8 +145,11 @@ public final class DirectImport implements SavedDataReader.Receiver {
         var refusal = target.write(commands);
         if (refusal == null) return;
         var parts = commands.size() > 1 ? commands : halvesOf(commands.getFirst());
-        if (parts.isEmpty())
+        if (parts.isEmpty()) {
+            // The command may come from corrupt bytes, which only the checksum at the end shows.
+            var _ = check();
             throw RefusalAdvice.FOR_FILE.failure(commands.getFirst().toString(), refusal, false);
+        }
         write(parts.subList(0, parts.size() / 2));
         write(parts.subList(parts.size() / 2, parts.size()));
     }

@@ -44,7 +44,7 @@ final class SourceFile implements AutoCloseable {
         }
     }
 
-    /// Returns how many stored bytes the last [#read] has taken.
+    /// Returns how many stored bytes the stream that was last used has taken.
     long position() {
         return position;
     }
@@ -54,6 +54,9 @@ final class SourceFile implements AutoCloseable {
     InputStream read() throws IOException {
         position = 0;
         var stored = new InputStream() {
+            /// Several streams can be open.
+            private long offset;
+
             @Override
             public int read() {
                 var one = new byte[1];
@@ -62,10 +65,11 @@ final class SourceFile implements AutoCloseable {
 
             @Override
             public int read(byte[] into, int at, int countMax) {
-                if (position == size) return -1;
-                int count = readAt(position,
-                        ByteBuffer.wrap(into, at, (int) Math.min(countMax, size - position)));
-                position += Math.max(0, count);
+                if (offset == size) return -1;
+                int count = readAt(offset,
+                        ByteBuffer.wrap(into, at, (int) Math.min(countMax, size - offset)));
+                offset += Math.max(0, count);
+                position = offset;
                 return count;
             }
         };

@@ -70,6 +70,11 @@ public final class ScrubTarget implements TableReader {
         context.tablesCorrupted(corruption);
     }
 
+    /// Runs a task on the disk thread, when no write of the log is under way.
+    public void useLog(Runnable task) {
+        logWriter.execute(task);
+    }
+
     /// See [Checkpointer#rewriteTables].
     public void rewriteTables() {
         checkpointer.rewriteTables();

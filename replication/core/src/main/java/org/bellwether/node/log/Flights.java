@@ -93,14 +93,18 @@ final class Flights {
         var failed = batch.failure;
         batch.isSynced = failed == null;
         if (failed != null && isUsable()) failure = failed;
-        if (failed != null && !(failed instanceof DiskFullException)) listener.failed(failed);
-        while (isUsable() && !batches.isEmpty() && batches.getFirst().isSynced) {
-            var first = batches.getFirst();
-            listener.landed(runway.land(first.flight), first.promises, first.beganNanos);
-            batches.removeFirst();
+        try {
+            if (failed != null && !(failed instanceof DiskFullException)) listener.failed(failed);
+            while (isUsable() && !batches.isEmpty() && batches.getFirst().isSynced) {
+                var first = batches.getFirst();
+                listener.landed(runway.land(first.flight), first.promises, first.beganNanos);
+                batches.removeFirst();
+            }
+        } finally {
+            // A node that halts must still close its log.
+            runningLanes &= ~(1 << lane);
+            listener.ended();
         }
-        runningLanes &= ~(1 << lane);
-        listener.ended();
     }
 
     private boolean isUsable() {

@@ -270,7 +270,7 @@ public final class LogWriter {
             public void landed(Synced synced, List<Envelope> promises, long beganNanos) {
                 // A pause may have moved it.
                 if (beganNanos - busySinceNanos > 0) busySinceNanos = beganNanos;
-                batchSynced(synced, promises);
+                if (!stopped) batchSynced(synced, promises);
             }
 
             @Override
@@ -627,7 +627,8 @@ public final class LogWriter {
         execute(reportingFailure(task));
     }
 
-    private void execute(Runnable task) {
+    /// Like [#run], for a task that reports its own result and failure.
+    public void execute(Runnable task) {
         if (flights == null) {
             taskCount++;
             disk.execute(task);

@@ -351,15 +351,16 @@ public final class Redelivery implements PopTracker {
                 .toList().forEach(pop -> returnSent(pop, ReturnCause.NO_SPACE));
     }
 
-    /// A job stays in its database, and in the quota of its queue. Without one, it may be pushed
-    /// under any prefix.
+    /// A job stays in its database, and within each quota of its queue.
     private boolean mayPushInto(KeySelection full, PopDelivery pop) {
         if (full.isAll()) return true;
         var quotas = Quota.allIn(machine().catalog().settings());
-        return machine().queuesOfPop(pop.id).stream()
-                .filter(queue -> full.reaches(queue.database()))
-                .anyMatch(queue -> queue.key().startsWith(full.prefix()) || quotas.stream()
-                        .noneMatch(quota -> quota.keys().contains(queue.database(), queue.key())));
+        var queues = machine().queuesOfPop(pop.id);
+        // A replica may have replied before it has applied the pop.
+        return queues.isEmpty() || queues.stream().anyMatch(queue -> full.reaches(queue.database())
+                && quotas.stream().filter(quota -> quota.bytesMax() > 0).map(Quota::keys)
+                        .filter(keys -> keys.contains(queue.database(), queue.key()))
+                        .allMatch(full::overlaps));
     }
 
     public void start() {

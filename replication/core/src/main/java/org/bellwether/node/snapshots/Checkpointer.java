@@ -57,6 +57,7 @@ public final class Checkpointer {
     private final Deque<Sample> samples = new ArrayDeque<>();
     /// Index of the last applied entry that is older than that.
     private long olderThanKeepTime;
+    private boolean isHeld;
 
     private record Sample(long nanos, long applied, long bytes) {}
 
@@ -95,9 +96,9 @@ public final class Checkpointer {
         return bytesApplied + logWriter.gapBytes();
     }
 
-    /// Whether the log keeps entries only because the backups lack them.
-    public boolean areBackupsBehind() {
-        return heldAfter < olderThanKeepTime;
+    /// Whether the log keeps entries only for the backups, or for the receiver of a snapshot.
+    public boolean isLogHeld() {
+        return isHeld;
     }
 
     void holdAfter(long index) {
@@ -145,6 +146,7 @@ public final class Checkpointer {
                 && nowNanos - retryNanos >= 0 && isFlushDue(nowNanos))
             flush(nowNanos);
         source.advanceHolds(raft, new LogMark(storage.appliedIndex(), logBytes()));
+        isHeld = Math.min(heldAfter, source.neededAfter(Long.MAX_VALUE)) < olderThanKeepTime;
         if (storage.needsDiskSpace()) source.cancelOutdatedTransfers(raft);
         if (!compacting && dropThrough > 0)
             compact(Math.min(dropThrough, raft.appliedAndSyncedIndex()), 0, _ -> dropThrough = 0);

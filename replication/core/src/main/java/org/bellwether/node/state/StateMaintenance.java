@@ -276,8 +276,8 @@ public final class StateMaintenance {
         checkpointer.saveBeforeStop(done);
     }
 
-    public boolean areBackupsBehind() {
-        return checkpointer.areBackupsBehind();
+    public boolean isLogHeld() {
+        return checkpointer.isLogHeld();
     }
 
     /// Returns the size of all entries applied since the start of this process.

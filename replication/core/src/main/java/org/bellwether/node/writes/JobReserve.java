@@ -121,7 +121,9 @@ final class JobReserve {
         if (shortage.quota == null) return isAhead(doubtEndNanos);
         var keys = shortage.quota.keys();
         // A job may have been taken before the quota was set.
-        return isAhead(doubtEndsOfQuotas.computeIfAbsent(keys, _ -> doubtEndNanos))
+        doubtEndsOfQuotas.putIfAbsent(keys, doubtEndNanos);
+        return doubtEndsOfQuotas.entrySet().stream()
+                .anyMatch(each -> isAhead(each.getValue()) && each.getKey().overlaps(keys))
                 || !keys.prefix().isEmpty() && isAhead(unlimitedDoubtEndNanos);
     }
 
