@@ -164,6 +164,26 @@ class ScrubTest {
     }
 
     @Test
+    void corruptActiveSegmentIsEndedBetweenFlights() throws Exception {
+        var config = scrubbing(1);
+        System.setProperty("bellwether.test.lanes", "true");
+        try (var server = LocalServers.startSingle(config)) {
+            put(server, "k", VALUE);
+            // The next write would repeat the last block.
+            put(server, "filler", "x".repeat(10_000));
+            corruptValue(1, "log-.*");
+            Await.eagerly("the repair", () -> {
+                put(server, "later", VALUE);
+                return metric(server, REPAIRS) == 1;
+            });
+            put(server, "later", VALUE);
+        } finally {
+            System.clearProperty("bellwether.test.lanes");
+        }
+        assertRestartsWithItsData(config, 1);
+    }
+
+    @Test
     void fileThatCannotBeRepairedIsReported_untilItIsBack() throws Exception {
         try (var server = LocalServers.startSingle(scrubbing(1))) {
             var ballot = nodes.directory(1).resolve("log/ballot");
