@@ -1,11 +1,7 @@
 package org.bellwether.storage.rocksdb;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
@@ -20,17 +16,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// *Threads.* The event loop fills the buffer. After it was frozen, any thread can read it.
 final class CommitBuffer {
-    /// Estimated memory per expiry time, in addition to its key.
-    private static final long EXPIRY_BYTES = 160;
-
     private static final byte[] NOTHING = {};
 
     private boolean replacesAll;
     private final FlatRows rows = new FlatRows();
     private final LargeRows largeRows = new LargeRows();
-    private final SortedMap<ExpiryRow, Boolean> expiries = new TreeMap<>();
+    private final BufferedExpiries durations = new BufferedExpiries();
+    private final BufferedExpiries dates = new BufferedExpiries();
     private CommitMetadata metadata = CommitMetadata.NONE;
-    private long expiriesBytes;
     private long growth;
     private final List<Consumer<Database>> listeners = new ArrayList<>(0);
     private @Nullable Database writtenTo;
@@ -47,8 +40,8 @@ final class CommitBuffer {
             long was = change.before() == null ? Versioned.NEVER : change.before().expires();
             long is = value == null ? Versioned.NEVER : value.expires();
             if (was == is) continue;
-            if (was != Versioned.NEVER) expires(was, key, false);
-            if (is != Versioned.NEVER) expires(is, key, true);
+            if (was != Versioned.NEVER) expiries(was).change(was, key, false);
+            if (is != Versioned.NEVER) expiries(is).change(is, key, true);
         }
     }
 
@@ -60,12 +53,9 @@ final class CommitBuffer {
         replacesAll |= replaces;
     }
 
-    /// Adding and removing the same deadline cancel each other. So a released lock or a renewed
-    /// session leaves no tombstone, which the event loop would have to skip in an [ExpirySearch].
-    private void expires(long at, Bytes key, boolean does) {
-        var left = expiries.merge(new ExpiryRow(at, key), does,
-                (earlier, now) -> earlier.equals(now) ? now : null);
-        expiriesBytes += (left == null ? -1 : 1) * (EXPIRY_BYTES + key.length());
+    /// Returns the deadlines of the same kind as this one.
+    BufferedExpiries expiries(long deadline) {
+        return deadline < 0 ? dates : durations;
     }
 
     /// @param listener called when RocksDB has this buffer, which must be the newest, and no later one
@@ -97,7 +87,7 @@ final class CommitBuffer {
     }
 
     long bytes() {
-        return rows.bytes() + expiriesBytes;
+        return rows.bytes() + durations.bytes() + dates.bytes();
     }
 
     /// Returns the number of rows that RocksDB gets from this frozen buffer, including tombstones.
@@ -166,12 +156,14 @@ final class CommitBuffer {
 
     private void copyEnd(Batch to, int fromRank) {
         copyRows(to, fromRank, size());
-        expiries.forEach((expiry, does) -> {
-            if (does)
-                to.put(Rows.expiry(expiry), NOTHING);
-            else
-                to.delete(Rows.expiry(expiry));
-        });
+        for (var ofKind : List.of(durations, dates)) {
+            for (var each : ofKind.all()) {
+                if (each.getValue())
+                    to.put(Rows.expiry(each.getKey()), NOTHING);
+                else
+                    to.delete(Rows.expiry(each.getKey()));
+            }
+        }
         if (splitsLargeRows()) largeRows.copyParts(to);
     }
 
@@ -217,31 +209,5 @@ final class CommitBuffer {
                 at = read();
             }
         };
-    }
-
-    Merged.Source<ExpiryRow, Boolean> expiriesFrom(ExpiryRow first) {
-        var rest = expiries.tailMap(first).entrySet().iterator();
-        return new Merged.Source<>() {
-            private Map.@Nullable Entry<ExpiryRow, Boolean> at = following(rest);
-
-            @Override
-            public @Nullable ExpiryRow key() {
-                return at == null ? null : at.getKey();
-            }
-
-            @Override
-            public @Nullable Boolean value() {
-                return at != null && at.getValue() ? Boolean.TRUE : null;
-            }
-
-            @Override
-            public void next() {
-                at = following(rest);
-            }
-        };
-    }
-
-    private static <T> @Nullable T following(Iterator<T> rest) {
-        return rest.hasNext() ? rest.next() : null;
     }
 }

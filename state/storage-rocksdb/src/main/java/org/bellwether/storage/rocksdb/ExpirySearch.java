@@ -92,7 +92,7 @@ final class ExpirySearch {
                         .setMaxSkippableInternalKeys(skippedMax);
                 var rows = db.newIterator(reading)) {
             rows.seek(Rows.expiry(from));
-            var expiries = Database.merged(newest, buffer -> buffer.expiriesFrom(from),
+            var expiries = Database.merged(newest, buffer -> buffer.expiries(kind).from(from, through),
                     new Cursor<ExpiryRow, Boolean>(rows, Rows::expiry, _ -> true));
             boolean isThere = expiries.next();
             var found = isThere && expiries.key().compareTo(behind) < 0 ? expiries.key() : behind;
@@ -101,6 +101,7 @@ final class ExpirySearch {
                             .next())
                 keys.add(expiries.key().key());
             first = found;
+            newest.forEach(buffer -> committed(buffer.expiries(kind).firstLeftOut()));
             return keys;
         }
     }
