@@ -54,7 +54,7 @@ final class RecordReader {
         int gap = header == null ? LastBlock.missing(end) : 0;
         if (gap > 0 && (end + gap > limit || !areZeros(end, gap))) return null;
         if (gap > 0) header = header(end + gap);
-        return header != null && header.gap() == gap  ? header : null;
+        return header != null && header.gap() == gap ? header : null;
     }
 
     boolean areZeros(long from, int count) throws IOException {

@@ -1,7 +1,5 @@
 package org.bellwether.server.offline;
 
-import org.bellwether.api.Refusal;
-import org.bellwether.storage.StorageFullException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -10,6 +8,7 @@ import java.util.function.Supplier;
 import org.bellwether.api.Command;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.importing.files.DirectImport;
@@ -32,6 +31,7 @@ import org.bellwether.server.directory.Tables;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
+import org.bellwether.storage.StorageFullException;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package org.bellwether.storage.rocksdb;
 
-import org.bellwether.raft.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,7 +51,9 @@ final class BufferedExpiries {
         if (earliestFar <= through) moveHorizon(Math.max(through, through + AHEAD_MILLIS));
         var rest = near.tailMap(first).entrySet().iterator();
         return new Merged.Source<>() {
-            private Map.@Nullable Entry<ExpiryRow, Boolean> at = rest.hasNext() ? rest.next() : null;
+            private Map.@Nullable Entry<ExpiryRow, Boolean> at = rest.hasNext()
+                    ? rest.next()
+                    : null;
 
             @Override
             public @Nullable ExpiryRow key() {

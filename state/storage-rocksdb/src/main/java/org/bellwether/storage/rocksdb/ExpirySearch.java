@@ -92,7 +92,8 @@ final class ExpirySearch {
                         .setMaxSkippableInternalKeys(skippedMax);
                 var rows = db.newIterator(reading)) {
             rows.seek(Rows.expiry(from));
-            var expiries = Database.merged(newest, buffer -> buffer.expiries(kind).from(from, through),
+            var expiries = Database.merged(newest,
+                    buffer -> buffer.expiries(kind).from(from, through),
                     new Cursor<ExpiryRow, Boolean>(rows, Rows::expiry, _ -> true));
             boolean isThere = expiries.next();
             var found = isThere && expiries.key().compareTo(behind) < 0 ? expiries.key() : behind;
