@@ -9,6 +9,7 @@ import org.bellwether.disk.Disk;
 public final class FaultyDisk implements Disk {
     private final Disk real;
     public volatile boolean full;
+    public volatile boolean isParallel;
     volatile boolean syncFails;
 
     public FaultyDisk(Disk real) {
@@ -48,6 +49,32 @@ public final class FaultyDisk implements Disk {
             @Override
             public void sync() throws IOException {
                 if (syncFails) throw new IOException("sync of " + name + " failed");
+                file.sync();
+            }
+
+            @Override
+            public void close() throws IOException {
+                file.close();
+            }
+        };
+    }
+
+    @Override
+    public boolean gainsFromLanes(String scratch) {
+        return isParallel;
+    }
+
+    @Override
+    public Lane openLane(String name) throws IOException {
+        var file = open(name);
+        return new Lane() {
+            @Override
+            public void write(ByteBuffer[] from, long at) throws IOException {
+                file.write(from, at);
+            }
+
+            @Override
+            public void sync() throws IOException {
                 file.sync();
             }
 

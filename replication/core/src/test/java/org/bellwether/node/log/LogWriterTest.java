@@ -1,5 +1,7 @@
 package org.bellwether.node.log;
 
+import org.bellwether.log.Runway;
+import java.util.Collections;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -286,6 +288,33 @@ class LogWriterTest implements LogWriter.Owner {
         assertEquals(hasSpace, saved.get());
         try (var reopened = new SegmentedLog(files, CONFIG, IDENTITY)) {
             assertEquals(hasSpace ? 201 : 1, reopened.open().commitIndex());
+        }
+    }
+
+    @Test
+    void stopWaitsForFlights_andSavesThemWithoutAPromise() throws IOException {
+        disk.isParallel = true;
+        var config = new LogConfig(MIB, 0, MIB);
+        restartWith(config);
+        var laneTasks = new ArrayDeque<Runnable>();
+        writer.useLanes(Collections.nCopies(Runway.LANES, laneTasks::add), () -> true);
+        appendOneByOne(3, 4);
+        assertFalse(laneTasks.isEmpty(), "no flight has begun");
+        writer.submit(entries(5, 5), List.of());
+        var saved = new AtomicBoolean();
+        var closed = new AtomicBoolean();
+        writer.saveAndStop(5, () -> saved.set(true));
+        writer.close(() -> closed.set(true));
+        runDiskTasks();
+        assertFalse(saved.get() || closed.get());
+
+        while (!laneTasks.isEmpty())
+            laneTasks.remove().run();
+        runDiskTasks();
+        assertTrue(saved.get() && closed.get());
+        assertEquals(3, synced.getLast().last().index());
+        try (var reopened = new SegmentedLog(files, config, IDENTITY)) {
+ assertEquals(5, reopened.open().commitIndex());
         }
     }
 

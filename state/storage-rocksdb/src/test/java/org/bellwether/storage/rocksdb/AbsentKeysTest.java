@@ -72,6 +72,27 @@ class AbsentKeysTest {
         }
     }
 
+    @Test
+    void keysBelowAllImportedOnesAreAbsent_untilAnotherWriteGoesBelowThem() {
+        try (var absent = new AbsentKeys(1 << 20)) {
+            absent.onTablesEmptied();
+            absent.committed(List.of(added(7), added(5), added(6)), true);
+            assertEquals(4, absentAmong(absent, 1, 5));
+            assertEquals(0, absentAmong(absent, 5, 10));
+            absent.committed(List.of(added(3)), false);
+            assertEquals(0, absentAmong(absent, 3, 10));
+
+            absent.onTablesEmptied();
+            absent.forget();
+            assertEquals(0, absentAmong(absent, 1, 10));
+        }
+    }
+
+    private static Change added(int number) {
+        return new Change(key(number), null,
+                new Versioned(Bytes.EMPTY, Revision.NONE, new Revision(1), 1));
+    }
+
     private static long absentAmong(AbsentKeys absent, int from, int end) {
         return IntStream.range(from, end).filter(i -> absent.isAbsent(key(i))).count();
     }
