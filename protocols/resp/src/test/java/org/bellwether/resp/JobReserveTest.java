@@ -243,4 +243,17 @@ class JobReserveTest {
             assertEquals("0", String.valueOf(elsewhere.say("EXISTS c__queue")));
         }
     }
+
+    @Test
+    void aQuotaAroundTwoApplicationsDoesNotLetOneStallTheOther() throws IOException {
+        ask("ZADD", "blog:b__queue", "1", "b");
+        ask("ZADD", "shop:schedule", "1", "{\"jid\":\"a\"}");
+        ask("CONFIG", "SET", "quota-prefixes", "shop:=1kb blog:=1mb", "quota-databases", "0=1gb");
+        Await.eagerly("a refusal", () -> isRefused("SET", "shop:large", "l".repeat(2_000)));
+        Await.eagerly("the count", () -> !isRefused("EVAL", TAKE_DUE, "1", "shop:schedule"));
+        ask("ZADD", "shop:schedule", "1", "{\"jid\":\"b\"}");
+        assertEquals(List.of("b", "1"), worker.say("ZPOPMIN blog:b__queue"));
+        assertTrue(isRefused("SET", "shop:large", "l".repeat(2_000)));
+        assertEquals("{\"jid\":\"b\"}", worker.call("EVAL", TAKE_DUE, "1", "shop:schedule"));
+    }
 }

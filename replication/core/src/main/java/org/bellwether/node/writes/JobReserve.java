@@ -85,12 +85,20 @@ final class JobReserve {
         if (write.jobs() == WorkerSigns.Jobs.NONE && write.takenIds().isEmpty()) return;
         if (write.jobs() == WorkerSigns.Jobs.UNKNOWN) {
             doubtEndNanos = parts.loop().nanoTime() + DOUBT_NANOS;
-            quotas.forEach(quota -> doubtEndsOfQuotas.put(quota.keys(), doubtEndNanos));
+            for (var each : quotas)
+                if (isInnermost(each, quotas)) doubtEndsOfQuotas.put(each.keys(), doubtEndNanos);
             if (quotas.isEmpty()) unlimitedDoubtEndNanos = doubtEndNanos;
         }
         write.takenIds().forEach(takenIds::addLast);
         while (takenIds.size() > IDS_MAX)
             takenIds.removeFirst();
+    }
+
+    /// A quota around that of a queue also contains other applications, which its job cannot reach.
+    private static boolean isInnermost(Quota quota, Set<Quota> all) {
+        var prefix = quota.keys().prefix();
+        return all.stream().map(each -> each.keys().prefix())
+                .noneMatch(other -> other.length() > prefix.length() && other.startsWith(prefix));
     }
 
     /// Whether the jobs of a write must stay in their queue, because their client might drop them.
