@@ -16,7 +16,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.bellwether.disk.Disk.Lane;
 import org.jspecify.annotations.Nullable;
 
 /// A real directory. Only its owner can read the files. While this object is open, the locked file

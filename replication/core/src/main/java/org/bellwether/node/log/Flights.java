@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.bellwether.disk.Disk.DiskFullException;
 import org.bellwether.log.Runway;
-import org.bellwether.log.Runway.Flight;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Envelope;
 import org.bellwether.raft.Persist;

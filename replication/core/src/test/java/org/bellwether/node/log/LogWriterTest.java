@@ -1,7 +1,5 @@
 package org.bellwether.node.log;
 
-import org.bellwether.log.Runway;
-import java.util.Collections;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
@@ -24,6 +23,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.disk.DirectoryDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
+import org.bellwether.log.Runway;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.node.FaultyDisk;
 import org.bellwether.node.loop.InlineLoop;
@@ -314,7 +314,7 @@ class LogWriterTest implements LogWriter.Owner {
         assertTrue(saved.get() && closed.get());
         assertEquals(3, synced.getLast().last().index());
         try (var reopened = new SegmentedLog(files, config, IDENTITY)) {
- assertEquals(5, reopened.open().commitIndex());
+            assertEquals(5, reopened.open().commitIndex());
         }
     }
 
