@@ -5,7 +5,6 @@
 is_built=false
 deadline=""
 maven_group=""
-seed_note=""
 
 # Ends Maven and all processes that its tests have left, also suspended ones.
 end_maven() {
@@ -51,14 +50,6 @@ classes_with() { # PATTERN REPORT...
     grep -lE "^ *<($1)[ />]" /dev/null "${@:2}" | sed 's/\.xml$//; s/.*\.//' | xargs
 }
 
-failed_classes() {
-    classes_with 'failure|error|flakyFailure|flakyError' ./{*,*/*}/target/surefire-reports/TEST-*.xml || true
-}
-
-delete_reports() {
-    rm -rf ./{*,*/*}/target/surefire-reports
-}
-
 print_slowest() { # REPORT...
     echo "The slowest classes:"
     sed -nE 's/^<testsuite .* name="([^"]*)" time="([0-9]*).*/\2 \1/p' /dev/null "$@" |
@@ -68,11 +59,11 @@ print_slowest() { # REPORT...
 # Succeeds only if Maven does, tests have run, and none of them has failed or was skipped.
 run_tests() { # MAVEN ARGUMENTS
     local reports failed skipped
-    delete_reports
+    rm -rf ./{*,*/*}/target/surefire-reports
     maven "$@" || true
     reports=(./{*,*/*}/target/surefire-reports/TEST-*.xml)
     print_slowest "${reports[@]}"
-    failed="$(failed_classes)"
+    failed="$(classes_with 'failure|error|flakyFailure|flakyError' "${reports[@]}")"
     skipped="$(classes_with skipped "${reports[@]}")"
     if [ -n "$failed" ]; then
         reason="failures in $failed"
@@ -103,20 +94,16 @@ test_usual() { # [MAVEN OPTIONS]
 }
 
 # One module at a time, because nodes with the timeouts of production need the CPU for themselves.
-test_long() { # PART short|full [MAVEN OPTIONS]
-    local part="$1" size="$2" seed="" options
-    shift 2
-    seed_note=""
-    if [[ "$(words_of "$part" "$size")" = *=SEED* ]]; then
-        # A seed that has failed stays until it passes.
-        seed="${RANDOM_SEED:-$(failed_seed "$part")}"
-        seed="${seed:-$((RANDOM << 15 | RANDOM))}"
-        seed_note=", with RANDOM_SEED=$seed"
-        echo "To repeat this run: RANDOM_SEED=$seed .ci/run $part"
-    fi
-    mapfile -t options < <(options_of "$part" "$size" "$seed")
-    run_built_tests -T1 -Plong -Dgroups=long "-Dtest=$(patterns_of "$part" "$size")" \
-        -Dsurefire.failIfNoSpecifiedTests=false "${options[@]}" "$@" && return
-    reason+="$seed_note"
+test_long() { # PART [MAVEN OPTIONS]
+    local part="$1" seed options
+    shift
+    # A seed that has failed stays until it passes.
+    seed="${RANDOM_SEED:-$(result_of "$part" | sed -n 's/.*RANDOM_SEED=//p')}"
+    seed="${seed:-$((RANDOM << 15 | RANDOM))}"
+    mapfile -t options < <(words_of "$part" options)
+    if [[ "${options[*]}" = *=SEED* ]]; then echo "To repeat this run: RANDOM_SEED=$seed .ci/run $part"; fi
+    run_built_tests -T1 -Plong -Dgroups=long "-Dtest=$(patterns_of "$part")" \
+        -Dsurefire.failIfNoSpecifiedTests=false "${options[@]/%=SEED/=$seed}" "$@" && return
+    if [[ "${options[*]}" = *=SEED* ]]; then reason+=", with RANDOM_SEED=$seed"; fi
     return 1
 }

@@ -10,8 +10,8 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    # .ci/run starts no part that could end after minute 65.
-    timeout-minutes: 80
+    # The deadlines of the parts usual and samples, and the installation.
+    timeout-minutes: 95
     # The tests compare replies with Debian 12's Redis, and create namespaces.
     container:
       image: buildpack-deps:bookworm

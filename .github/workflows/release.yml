@@ -9,11 +9,7 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yml
 
-  long-tests:
-    uses: ./.github/workflows/long-tests.yml
-
   build:
-    needs: long-tests
     strategy:
       matrix:
         os: [ubuntu-24.04, ubuntu-24.04-arm]
@@ -31,13 +27,8 @@ jobs:
       - uses: ./.github/actions/setup
       - uses: azure/setup-helm@v4
       - run: apt-get install -qq buildah
-      - uses: actions/download-artifact@v5
-        with:
-          pattern: results-*
-          path: target/results
-      - run: cat target/results/*/results.tsv >.ci/results.tsv
-      # These runners cannot run the two parts. Run them before you push the tag.
-      - run: packaging/release --except chart --except pods "$GITHUB_REF_NAME"
+      # It checks the committed results in .ci/results.
+      - run: packaging/release "$GITHUB_REF_NAME"
         env:
           # The default, overlay, does not work on a container's own file system.
           STORAGE_DRIVER: vfs

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// reads the sources, because the tests of other modules are not on the class path.
 class PartsTest {
     private static final Path ROOT = Path.of("..");
-    private static final Set<String> KINDS = Set.of("parts", "tests", "short", "full", "minutes",
+    private static final Set<String> KINDS = Set.of("tests", "options", "minutes",
             "needs", "debian", "jobs", "conda");
     private static final Pattern LONG_TAG = Pattern.compile("Tag\\(\"long\"\\)");
     private static final Pattern SUPERTYPE = Pattern.compile(" extends\\s+(\\w+)");
@@ -82,29 +82,27 @@ class PartsTest {
         var tagged = sources.stream().filter(Source::isTagged).toList();
         assertTrue(tagged.size() > 50, "only " + tagged);
         assertEquals(List.of(), tagged.stream().flatMap(this::classesThatRun)
-                .filter(source -> words("tests").noneMatch(source::isIn)).map(Source::name)
+                .filter(source -> tests(false).noneMatch(source::isIn)).map(Source::name)
                 .toList(),
                 "add these to .ci/parts; their names must end in Test");
     }
 
     @Test
     void everyNameInTheTableHasTests() {
-        assertEquals(List.of(), words("tests")
+        assertEquals(List.of(), tests(false)
                 .filter(name -> sources.stream().noneMatch(source -> source.isIn(name))).toList());
     }
 
     /// Surefire ignores a name that matches nothing, so a renamed test would silently leave CI.
     @Test
-    void everyNameInAShortFormIsALongTest() {
+    void everySampleIsALongTest() {
         assertEquals(List.of(),
-                words("short").filter(word -> !word.startsWith("-") && !isLongTest(word)).toList());
+                tests(true).filter(name -> !isLongTest(name)).toList());
     }
 
     @Test
-    void everyPartHasAShortFormAndDeadlines() {
-        assertEquals(partsWith("tests"), partsWith("short"));
+    void everyPartHasADeadline() {
         assertTrue(partsWith("minutes").containsAll(partsWith("tests")));
-        assertTrue(partsWith("tests").containsAll(words("parts").toList()));
     }
 
     /// With either mistake, CI would blame the machine, and pass without the part.
@@ -124,6 +122,13 @@ class PartsTest {
 
     private Stream<String> words(String kind) {
         return rows.stream().filter(row -> row.kind().equals(kind))
+                .flatMap(row -> row.words().stream());
+    }
+
+    private Stream<String> tests(boolean ofSamples) {
+        return rows.stream()
+                .filter(row -> row.kind().equals("tests")
+                        && row.part().equals("samples") == ofSamples)
                 .flatMap(row -> row.words().stream());
     }
 

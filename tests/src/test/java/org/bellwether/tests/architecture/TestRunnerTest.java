@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,25 +18,26 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Runs `.ci/run` and `packaging/release` in a repository with three parts and a fake Maven.
+/// Runs `.ci/run` and `packaging/release` in a repository with a few parts and a fake Maven.
 @Tag("integration")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TestRunnerTest {
     private static final String PARTS = """
-            ci parts one two three
             usual minutes 5
+            samples tests sampled
+            samples minutes 5
             one tests one
-            one minutes 5 5
+            one minutes 5
             two tests two
-            two minutes 5 5
+            two minutes 5
             three tests three
-            three full -Dseed=SEED
-            three minutes 5 5
+            three options -Dseed=SEED
+            three minutes 5
             """;
     /// Logs its step. The environment variable with the name of the step chooses the outcome.
     private static final String MAVEN = """
             #!/usr/bin/env bash
-            [[ "$*" =~ (package|verify|integration|one|two|three) ]]
+            [[ "$*" =~ (package|verify|integration|sampled|one|two|three) ]]
             step="${BASH_REMATCH[1]}"
             echo "$step" >>../steps
             mkdir -p module/target/surefire-reports
@@ -47,7 +47,6 @@ class TestRunnerTest {
                 failure | skipped) echo "<${!step}/>" >>"$report" ;;
                 nothing) rm "$report" ;;
                 crash) exit 1 ;;
-                failure-and-hang) echo '<failure/>' >>"$report" ;&
                 hang) sleep 600 & echo $! >../child; wait ;;
             esac
             """;
@@ -62,7 +61,7 @@ class TestRunnerTest {
         Files.writeString(dir.resolve("mvn"), MAVEN);
         run(0, """
                 cp -r "$SOURCE"/{.ci,.gitignore,build,pom.xml} .
-                rm -f .ci/*results.tsv
+                rm -rf .ci/results
                 install -D "$SOURCE/packaging/release" packaging/release
                 echo 'echo the build starts >&2; exit 9' >packaging/build
                 cp ../parts .ci
@@ -75,103 +74,86 @@ class TestRunnerTest {
     @ParameterizedTest
     @CsvSource({"verify=skipped, skipped tests in SomeTest",
             "integration=skipped, skipped tests in SomeTest", "verify=crash, Maven failed",
-            "integration=nothing, no test ran", "two=failure, failures in SomeTest"})
+            "integration=nothing, no test ran", "sampled=failure, failures in SomeTest"})
     void ciFailsAndNamesTheCause(String outcome, String cause) throws IOException {
-        expect("failed .* " + cause, run(1, outcome + " CI=true .ci/run"));
+        expect("failed .* " + cause, run(1, outcome + " .ci/run"));
     }
 
     @Test
-    void onlyCiAddsTheShortForms() throws IOException {
+    void aCommitGetsTheSamples_ifTheMachineCanRunThem() throws IOException {
         run(0, ".ci/run");
-        assertEquals(List.of("verify", "integration"), takeSteps());
-
-        run(0, "CI=true .ci/run");
-        var steps = takeSteps();
-        assertEquals(List.of("verify", "integration", "one"), steps.subList(0, 3));
-        assertEquals(Set.of("two", "three"), Set.copyOf(steps.subList(3, steps.size())));
-        expect("one +missing", run(0, ".ci/run results"));
+        assertEquals(List.of("verify", "integration", "sampled"), takeSteps());
+        expect("samples +not run .*magic",
+                run(0, "echo 'samples needs magic' >>.ci/parts; .ci/run"));
+        expect("usual +not run .*magic", run(3, "echo 'usual needs magic' >>.ci/parts; .ci/run"));
     }
 
     @Test
-    void ciReportsAPartThatCouldEndTooLate_orThatTheMachineCannotRun() throws IOException {
-        var output = run(0, """
-                sed -i 's/two minutes 5/two minutes 66/' .ci/parts
-                echo 'three needs magic' >>.ci/parts
-                CI=true .ci/run""");
-        expect("two +short +not run .* no time left", output);
-        expect("three +short +not run .*magic", output);
-        assertEquals(List.of("verify", "integration", "one"), takeSteps());
+    void theNightsOfAWeekRunEachLongPartOnce() throws IOException {
+        run(0, """
+                echo 'if [ "$2" = +%w ]; then echo "$DAY"; else exec /bin/date "$@"; fi' >../date
+                chmod +x ../date
+                for day in 0 1 2 3 4 5 6; do DAY=$day .ci/run nightly; done""");
+        assertEquals(List.of("one", "two", "three"),
+                takeSteps().stream().filter(step -> !step.equals("package")).toList());
     }
 
     @Test
     void aPartFailsAtItsDeadline() throws IOException {
-        expect("one .* failed .* deadline",
-                run(1, "sed -i 's/5 5/0 0/' .ci/parts; one=hang .ci/run one"));
+        expect("one +failed .* deadline",
+                run(1, "sed -i 's/minutes 5/minutes 0/' .ci/parts; one=hang .ci/run one"));
     }
 
     @Test
-    void allResumesAfterAnInterruption_andRepeatsNoFailedPart() throws IOException {
-        interrupt("one=failure two=hang .ci/run all");
+    void aReleaseResumesAfterAnInterruption_alsoInANewClone() throws IOException {
+        interrupt("two=hang .ci/run release");
         assertEquals(List.of("verify", "integration", "one", "two"), takeSteps());
         long child = Long.parseLong(Files.readString(dir.resolve("child")).strip());
         Await.until("the test's process to end", () -> ProcessHandle.of(child).isEmpty());
 
-        expect("one +failed .*\ntwo +passed .*\nthree +passed", run(1, ".ci/run all"));
+        expect("one +passed .* 1 commits ago\ntwo +failed .*\nthree +passed", run(1,
+                "commit; git clone -q . ../clone; cd ../clone; two=failure .ci/run release"));
         assertEquals(List.of("package", "two", "three"), takeSteps());
-        expect("one +passed .* failed runs of the same commit: 1",
-                run(0, ".ci/run one; .ci/run all"));
-    }
-
-    @Test
-    void aNewCloneContinuesFromTheSavedResults() throws IOException {
-        run(1, "two=failure .ci/run usual one two");
-        takeSteps();
-        expect("one +passed +\\w+ +\\d+ *\ntwo +failed .*\nthree +passed",
-                run(1, ".ci/run save; commit; git clone -q . ../clone; cd ../clone; .ci/run all"));
-        assertEquals(List.of("package", "three"), takeSteps());
     }
 
     @Test
     void runsWithOptionsOrChangedFilesAreNotRecorded() throws IOException {
         run(0, ".ci/run one -Dsmall; touch new; .ci/run two");
         expect("one +missing.*\ntwo +missing", run(0, ".ci/run results"));
-        expect("Commit your changes", run(2, ".ci/run all"));
+        expect("Commit your changes", run(2, ".ci/run release"));
     }
 
     @Test
-    void aReleaseNeedsAPassOfEachPart_andShowsThoseOfOlderCommits() throws IOException {
-        expect("not passed: usual one two three\n", run(2, "packaging/release"));
+    void aReleaseNeedsAPassOfEachPart() throws IOException {
+        expect("pass: usual one two three\n", run(2, "packaging/release"));
         expect("the build starts", run(9, "packaging/release --trial"));
 
-        run(1, "echo 'three needs magic' >>.ci/parts; commit; two=failure .ci/run all");
-        expect("not passed: two three\n", run(2, "packaging/release"));
-        expect("not passed: two\n", run(2, "packaging/release --except two --except three"));
+        run(1, "echo 'three needs magic' >>.ci/parts; commit; two=failure .ci/run release");
+        expect("pass: two three\n", run(2, "packaging/release"));
+        expect("pass: two\n", run(2, "packaging/release --except two --except three"));
+        run(9, "commit; .ci/run two; packaging/release --except three");
 
-        expect("one +passed .* an older commit, 1 behind",
-                run(9, "commit; .ci/run two; packaging/release --except three"));
         run(1, "one=failure .ci/run one");
-        expect("not passed: one\n", run(2, "packaging/release --except three"));
+        run(3, "echo 'one needs magic' >>.ci/parts; commit; .ci/run one");
+        expect("pass: one\n", run(2, "packaging/release --except one --except three"));
     }
 
     @Test
-    void aFailureCountsAlsoInAShortForm_beforeAnInterruption_andAfterARebase() throws IOException {
-        run(1, ".ci/run all; commit; one=failure .ci/run short one");
-        interrupt("two=failure-and-hang .ci/run two");
-        expect("not passed: one two\n",
-                run(2, "git reset -q HEAD~; touch new; commit; packaging/release"));
-        run(9, ".ci/run one two; packaging/release");
+    void aPassThatIsOldOrOfAnotherHistoryDoesNotCount() throws IOException {
+        expect("pass: one two\n", run(2, """
+                .ci/run usual one three
+                sed -i 's/^[^ ]*/2020-01-01/' .ci/results/one
+                commit
+                commit
+                .ci/run two
+                git reset -q HEAD~
+                packaging/release"""));
     }
 
     @Test
     void aSeedThatHasFailedIsUsedAgain() throws IOException {
         run(1, "RANDOM_SEED=42 three=failure .ci/run three");
         expect("RANDOM_SEED=42 ", run(0, "commit; .ci/run three"));
-    }
-
-    @Test
-    void aCutLineInTheRecordHidesNoFailure() throws IOException {
-        run(1, ".ci/run all; truncate -s -1 .ci/results.tsv; one=failure .ci/run one");
-        expect("Correct this line", run(2, "packaging/release"));
     }
 
     /// Runs the command until Maven hangs.
