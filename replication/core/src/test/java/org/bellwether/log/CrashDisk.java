@@ -141,7 +141,7 @@ final class CrashDisk implements Disk {
 
     @Override
     public Lane openLane(String name) {
-        return new File(name, live.get(name));
+        return new File(name, Objects.requireNonNull(live.get(name)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.bellwether.log;
 
+import static java.util.Objects.requireNonNull;
 import static org.bellwether.log.LogFixture.BOOTSTRAP;
 import static org.bellwether.log.LogFixture.FIRST_SEGMENT;
 import static org.bellwether.log.LogFixture.IDENTITY;
@@ -45,7 +46,7 @@ class RunwayTest {
         log.write(LogFixture.ballot(2));
         log.sync();
         log.prepare();
-        runway = log.runway();
+        runway = requireNonNull(log.runway());
     }
 
     private SegmentedLog reopened() throws IOException {
@@ -56,8 +57,8 @@ class RunwayTest {
 
     private Flight begin(int payloadBytes, boolean isAlone) {
         written.add(entry(1, written.size() + 1, payloadBytes));
-        return runway.begin(List.of(append(List.of(written.getLast()))),
-                written.size() % Runway.LANES, isAlone);
+        return requireNonNull(runway.begin(List.of(append(List.of(written.getLast()))),
+ written.size() % Runway.LANES, isAlone));
     }
 
     private static void run(Flight... flights) throws IOException {
