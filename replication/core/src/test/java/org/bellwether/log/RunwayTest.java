@@ -58,7 +58,7 @@ class RunwayTest {
     private Flight begin(int payloadBytes, boolean isAlone) {
         written.add(entry(1, written.size() + 1, payloadBytes));
         return requireNonNull(runway.begin(List.of(append(List.of(written.getLast()))),
- written.size() % Runway.LANES, isAlone));
+                written.size() % Runway.LANES, isAlone));
     }
 
     private static void run(Flight... flights) throws IOException {
