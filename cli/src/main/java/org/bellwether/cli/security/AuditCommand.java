@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 @Command(name = "audit",
         description = {
                 "Prints the latest entries of a node's audit log.",
-                "Each line is a JSON object. The log records user and membership changes, backups and restores."})
+                "Each line is a JSON object. The log records user and membership changes, flushes, backups and restores."})
 public final class AuditCommand implements Runnable {
     @Option(names = "--logins",
             description = "Print authentication attempts and denied requests instead.")

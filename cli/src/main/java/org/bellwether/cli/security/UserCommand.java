@@ -162,7 +162,7 @@ public final class UserCommand {
     @Command(name = "remove",
             description = {
                     "Deletes a user.",
-                    "Its open connections lose their permissions."})
+                    "Its Redis connections are closed, and others lose their permissions."})
     static final class Remove implements Runnable {
         @Parameters(paramLabel = "NAME", description = "Name of the user.")
         private String name = "";

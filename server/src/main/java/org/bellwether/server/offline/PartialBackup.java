@@ -259,7 +259,7 @@ public final class PartialBackup {
         }
         losses.forEach(loss -> lose(switch (loss) {
             case SETTINGS ->
-                "the cluster settings may be lost or outdated; check `bell settings`"
+                "the cluster settings may be lost or outdated; check `bell config`"
                         + " after the restore";
             case DATABASES -> "the effect of SWAPDB or FLUSHDB may be undone";
             case DATABASE_NUMBERS -> "keys that were written after a FLUSHDB may be in another"
