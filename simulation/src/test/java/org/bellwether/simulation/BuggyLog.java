@@ -1,5 +1,6 @@
 package org.bellwether.simulation;
 
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -114,7 +115,7 @@ abstract class BuggyLog implements LogStore {
     static LogStore withRunways(LogStore real, UnaryOperator<Runway> bug) {
         return new BuggyLog(real) {
             @Override
-            public Runway runway() throws IOException {
+            public @Nullable Runway runway() throws IOException {
                 var runway = real.runway();
                 return runway == null ? null : bug.apply(runway);
             }
@@ -159,7 +160,7 @@ abstract class BuggyLog implements LogStore {
     }
 
     @Override
-    public Runway runway() throws IOException {
+    public @Nullable Runway runway() throws IOException {
         return real.runway();
     }
 

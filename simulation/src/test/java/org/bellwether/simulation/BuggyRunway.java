@@ -1,10 +1,10 @@
 package org.bellwether.simulation;
 
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.bellwether.log.Runway;
-import org.bellwether.log.Runway.Flight;
 import org.bellwether.raft.Persist;
 import org.bellwether.raft.Synced;
 
@@ -35,7 +35,7 @@ abstract class BuggyRunway implements Runway {
     private static Runway sharesBlocks(Runway real) {
         return new BuggyRunway(real) {
             @Override
-            public Flight begin(List<Persist> groups, int lane, boolean isAlone) {
+            public @Nullable Flight begin(List<Persist> groups, int lane, boolean isAlone) {
                 return real.begin(groups, lane, true);
             }
         };
@@ -71,7 +71,7 @@ abstract class BuggyRunway implements Runway {
     }
 
     @Override
-    public Flight begin(List<Persist> groups, int lane, boolean isAlone) {
+    public @Nullable Flight begin(List<Persist> groups, int lane, boolean isAlone) {
         var flight = real.begin(groups, lane, isAlone);
         if (flight == null) return null;
         newestIndex = flight.lastIndex();
@@ -104,7 +104,7 @@ abstract class BuggyRunway implements Runway {
     }
 
     @Override
-    public void handBack(Throwable failure) {
+    public void handBack(@Nullable Throwable failure) {
         real.handBack(failure);
     }
 }

@@ -54,7 +54,7 @@ final class SourceFile implements AutoCloseable {
     InputStream read() throws IOException {
         position = 0;
         var stored = new InputStream() {
-            /// Several streams can be open.
+            // Several streams can be open.
             private long offset;
 
             @Override
