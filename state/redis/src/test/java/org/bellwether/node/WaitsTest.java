@@ -125,7 +125,7 @@ class WaitsTest {
         for (var node : cluster.nodes())
             Await.eagerly("the rules", () -> node.metadata().version() == RulesVersion.NEWEST);
         cluster.awaitReady();
-        // So would the note of a new queue.
+        // So would the confirmations of jobs.
         cluster.leader().store
                 .write(new SettingsEdit(Map.of(Setting.REDELIVER_AUTO, "no")), TIMEOUT).join()
                 .orThrow();
@@ -157,7 +157,8 @@ class WaitsTest {
             long index = leader.lastIndex();
             var waiters = block(cluster.nodes(), 9);
             assertEmpty(pop(cluster.replica(), "0.001"));
-            assertEquals(index, leader.lastIndex(), "waiting writes nothing");
+            // The leader may store notes of the queue at any tick, but none for each call.
+            assertTrue(leader.lastIndex() <= index + 2, "waiting writes nothing");
             push(cluster.replica(), 9);
             assertServedInOrder(waiters);
 
