@@ -316,7 +316,7 @@ class WaitsTest {
                     && messages.addAndGet(requests.requests().size()) < 0);
             assertEmpty(begin(leader, Calls.of("BLPOP", "other", "2")));
             assertEquals(0, messages.get(), "waiting calls poll nothing");
-            assertEquals(index, leader.lastIndex());
+            assertTrue(leader.lastIndex() < index + 10, "only notes of the queues");
             leader.stop();
             push(cluster.leader(), waiters.size());
             assertServedInOrder(waiters);

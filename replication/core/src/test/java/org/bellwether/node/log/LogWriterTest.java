@@ -300,6 +300,7 @@ class LogWriterTest implements LogWriter.Owner {
         writer.useLanes(Collections.nCopies(Runway.LANES, laneTasks::add), () -> true);
         appendOneByOne(3, 4);
         assertFalse(laneTasks.isEmpty(), "no flight has begun");
+        loop.nanos += SECOND;
         writer.submit(entries(5, 5), List.of());
         var saved = new AtomicBoolean();
         var closed = new AtomicBoolean();
