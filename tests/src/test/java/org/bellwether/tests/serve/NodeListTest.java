@@ -178,8 +178,8 @@ class NodeListTest {
         saveWithRedis(2, "n");
         var nodes = startAll();
         assertEquals(0, bell(1, "scale --keep 10.77.0.1").awaitExit());
-        awaitText(nodes.get(1), "was removed");
-        awaitText(nodes.get(2), "was removed");
+        awaitText(nodes.get(1), "waits to be stopped");
+        awaitText(nodes.get(2), "waits to be stopped");
         stop(nodes.getFirst());
         try (var restarted = startListed(1, secret)) {
             restarted.awaitLine("serving");
