@@ -75,7 +75,8 @@ class RollingUpgradeTest {
     @BeforeAll
     @Timeout(1_800)
     static void buildReleases() {
-        Stream.of(OldRelease.values()).forEach(OldRelease::jar);
+        Stream.of(OldRelease.FIRST, OldRelease.V0_1_0, OldRelease.V0_5_0, PREVIOUS)
+                .forEach(OldRelease::jar);
     }
 
     @AfterEach
