@@ -1,6 +1,5 @@
 package org.bellwether.simulation;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +20,7 @@ import org.bellwether.raft.Synced;
 import org.bellwether.simulation.invariants.ObservedLog;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.SimulatedDisk;
+import org.jspecify.annotations.Nullable;
 
 /// The real log behind a wrapper that breaks one promise of [LogStore].
 abstract class BuggyLog implements LogStore {

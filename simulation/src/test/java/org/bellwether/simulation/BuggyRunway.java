@@ -1,12 +1,12 @@
 package org.bellwether.simulation;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.bellwether.log.Runway;
 import org.bellwether.raft.Persist;
 import org.bellwether.raft.Synced;
+import org.jspecify.annotations.Nullable;
 
 /// The real runway behind a wrapper that breaks one of its rules.
 abstract class BuggyRunway implements Runway {
