@@ -12,6 +12,9 @@ ARG BASE=docker.io/library/debian:13-slim
 FROM ${BASE} AS build
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
     ca-certificates maven openjdk-25-jdk-headless
+COPY build/install-maven /
+RUN /install-maven /opt/maven
+ENV PATH=/opt/maven/bin:$PATH
 COPY . /source
 # The lists of a cached layer may name packages that have left the archive.
 RUN apt-get update && PACKAGES=/images /source/packaging/build image-files

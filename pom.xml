@@ -49,9 +49,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <jdk.range>[25,)</jdk.range>
-    <!-- If Maven runs on such a JDK, it compiles in its own JVM, which is the fastest way. -->
-    <javac.useMavenJdk>IfMatch</javac.useMavenJdk>
+    <javac.lint>all,-processing,-serial,-try</javac.lint>
     <repository.root>..</repository.root>
     <!-- Published libraries change both. -->
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -75,29 +73,29 @@
     <tests.segments>-Dbellwether.test.segment.bytes=1048576</tests.segments>
     <!-- Most tests end before code of the slower compiler, C2, would pay off. -->
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
-    <errorprone.version>2.53.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <gson.version>2.15.0</gson.version>
-    <rocksdb.version>10.10.1.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <rocksdb.platform>linux64</rocksdb.platform>
     <jmh.version>1.37</jmh.version>
     <async.profiler.version>4.4</async.profiler.version>
-    <lettuce.version>7.7.0.RELEASE</lettuce.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- The version that Micrometer uses. -->
     <prometheus.version>1.10.0</prometheus.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <aws.sdk.version>2.59.7</aws.sdk.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <uuid.generator.version>5.2.0</uuid.generator.version>
+    <aws.sdk.version>2.61.10</aws.sdk.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <uuid.generator.version>5.3.0</uuid.generator.version>
   </properties>
 
   <dependencyManagement>
@@ -202,7 +200,7 @@
         <version>${uuid.generator.version}</version>
       </dependency>
       <!-- Tables that are larger than memory. The classifier selects the jar for one operating system, with all its
-           CPUs: 29 MB for Linux with glibc, instead of 84. Version 11 has no such jars. -->
+           CPUs: 36 MB for Linux with glibc, instead of 101. -->
       <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
@@ -446,7 +444,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifestEntries>
@@ -467,12 +465,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -487,19 +485,15 @@
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-try</arg>
+              <arg>-Xlint:${javac.lint}</arg>
               <arg>-Werror</arg>
-              <!-- If Maven runs on another JDK, each compilation starts a JVM.
-                   It runs only for seconds, too short for C2 and a parallel collector to pay off. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
             </compilerArgs>
           </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- The default order depends on the file system. -->
             <runOrder>alphabetical</runOrder>
@@ -518,30 +512,35 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Maven may run on an older Java; the compiler, the tests and the program use JDK 25 or later. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
         <executions>
           <execution>
-            <!-- Maven prints the ID in the error if it finds no such JDK. -->
-            <id>JDK 25 or later is needed and was not found: install one, for example Temurin 25 (https://adoptium.net), beside the other JDKs, or name it in ~/.m2/toolchains.xml</id>
             <goals>
-              <goal>select-jdk-toolchain</goal>
+              <goal>enforce</goal>
             </goals>
             <configuration>
-              <version>${jdk.range}</version>
-              <useJdk>${javac.useMavenJdk}</useJdk>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Maven must run on JDK 25 or later. Set JAVA_HOME to one.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Maven 3.10 or later is needed. `build/install-maven DIR` installs it in DIR/bin.</message>
+                </requireMavenVersion>
+              </rules>
             </configuration>
           </execution>
         </executions>
       </plugin>
-      <!-- Installed and published POMs name the version itself. Later versions need Maven 3.9. -->
+      <!-- Installed and published POMs name the version itself. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.7.3</version>
+        <version>1.10.2</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
           <updatePomFile>true</updatePomFile>
@@ -560,7 +559,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <!-- The index of formatted files ignores changes of the rules. -->
           <upToDateChecking>
@@ -604,10 +603,6 @@
     <!-- The format, Error Prone, NullAway, and the types of the console's scripts. -->
     <profile>
       <id>checks</id>
-      <properties>
-        <!-- In Maven's JVM, Error Prone does not see the links in Markdown comments. -->
-        <javac.useMavenJdk>Never</javac.useMavenJdk>
-      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -615,7 +610,13 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
+                <!-- In Maven's JVM, Error Prone does not see the links in Markdown comments. -->
+                <fork>true</fork>
+                <executable>${java.home}/bin/javac</executable>
                 <compilerArgs combine.children="append">
+                  <!-- Each JVM runs only for seconds, too short for C2 and a parallel collector to pay off. -->
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:+UseSerialGC</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -623,8 +624,9 @@
                        The checks that are off:
                        OperatorPrecedence    we write `a || b && c` without parentheses
                        MissingSummary        a comment that only explains a parameter or the result is enough
-                       ArrayRecordComponent  keys, values and messages are byte arrays, which we do not copy -->
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF @${repository.root}/build/unused-checks.txt</arg>
+                       ArrayRecordComponent  keys, values and messages are byte arrays, which we do not copy
+                       MixedMutabilityReturnType  an empty result is `List.of()`, and others are not copied -->
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF -Xep:MixedMutabilityReturnType:OFF @${repository.root}/build/unused-checks.txt</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -676,7 +678,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -688,7 +690,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.3</version>
+            <version>3.12.0</version>
             <configuration>
               <doclint>${javadoc.checks}</doclint>
               <quiet>true</quiet>

@@ -80,8 +80,7 @@ run_tests() { # MAVEN ARGUMENTS
 
 # Compiles nothing. The goals of the jar plugin tell Maven where the built modules are.
 run_built_tests() { # MAVEN OPTIONS
-    run_tests -pl '!.' toolchains:select-jdk-toolchain '-Dtoolchain.jdk.version=[25,)' \
-        jar:jar jar:test-jar@fixtures surefire:test "$@"
+    run_tests -pl '!.' jar:jar jar:test-jar@fixtures surefire:test "$@"
 }
 
 test_usual() { # [MAVEN OPTIONS]

@@ -15,7 +15,7 @@ prepare_machine() { # PART
     reason="its Debian packages could not be installed"
     install_debian "${packages[@]}" && prefer_debian_programs || return
     reason="its npm packages could not be installed"
-    [[ " ${packages[*]} " != *" npm "* ]] || install_npm || return
+    ! words_of "$1" needs | grep -x node >/dev/null || install_npm || return
     reason="its job libraries could not be unpacked from Debian unstable"
     mapfile -t packages < <(words_of "$1" jobs)
     [ "${#packages[@]}" = 0 ] || unpack_job_libraries "${packages[@]}" || return
@@ -35,6 +35,7 @@ check_need() { # NEED
         cgroups) [ -w /sys/fs/cgroup/memory ] || [ -w /sys/fs/cgroup/cgroup.procs ] || echo "it needs to create cgroups" ;;
         cgroups-v1) [ -w /sys/fs/cgroup/memory ] || echo "it needs cgroups v1" ;;
         io_uring) ! grep -qx 2 /proc/sys/kernel/io_uring_disabled || echo "it needs io_uring" ;;
+        node) node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' || echo "it needs Node.js 26" ;;
         history) [ "$(git rev-parse --is-shallow-repository)" = false ] || echo "it needs the Git history" ;;
         *) echo "its need '$1' is unknown" ;;
     esac
@@ -44,10 +45,7 @@ check_need() { # NEED
 install_debian() (
     missing=()
     for package; do
-        # Node.js often comes from elsewhere, and then conflicts with Debian's npm.
-        { [ "$package" = npm ] && command -v npm >/dev/null; } ||
-            [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] ||
-            missing+=("$package")
+        [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
     done
     [ "${#missing[@]}" -gt 0 ] || return 0
     if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then

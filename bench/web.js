@@ -1,6 +1,6 @@
 // A web process on one shared connection of ioredis. LettuceWebProcess.java is its counterpart.
 //
-//   npm install --prefix bench/target ioredis@5.8.2
+//   npm install --prefix bench/target ioredis@6.2.0
 //   NODE_PATH=bench/target/node_modules node bench/web.js PORT MILLIS [USER PASSWORD CA]
 //
 // The server is on 127.0.0.1. It keeps keys that begin with `web:`, for up to a day. An error or a

@@ -29,7 +29,7 @@ find_jdk() {
   return 0
 }
 
-# On this JDK, Maven compiles all modules in its own JVM, which is faster than starting one for each.
+# Maven compiles with the JDK on which it runs.
 run_maven_on() {
   export JAVA_HOME="$1"
   export MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}"

@@ -103,11 +103,11 @@
       </resource>
     </resources>
     <plugins>
-      <!-- `bell version` prints the commit. Later versions of this plugin need Maven 3.9. -->
+      <!-- `bell version` prints the commit. -->
       <plugin>
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
-        <version>9.2.0</version>
+        <version>10.1.1</version>
         <dependencies>
           <!-- The plugin's own version of this library depends on a range of versions. -->
           <dependency>

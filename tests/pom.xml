@@ -51,14 +51,14 @@
     <dependency>
       <groupId>com.bucket4j</groupId>
       <artifactId>bucket4j_jdk17-lettuce</artifactId>
-      <version>8.15.0</version>
+      <version>8.19.0</version>
       <scope>test</scope>
     </dependency>
     <!-- etcd's client for Java. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-      <version>0.8.6</version>
+      <version>0.8.7</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -37,4 +37,5 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - run: build/install-maven "$RUNNER_TEMP/maven" && echo "$RUNNER_TEMP/maven/bin" >>"$GITHUB_PATH"
       - run: .ci/first-run

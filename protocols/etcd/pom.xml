@@ -15,6 +15,8 @@
     <repository.root>../..</repository.root>
     <java.module.name>org.bellwether.etcd</java.module.name>
     <tests.jar.phase>package</tests.jar.phase>
+    <!-- Protobuf's generated code falls through. Error Prone still finds that in ours. -->
+    <javac.lint>all,-processing,-serial,-try,-fallthrough</javac.lint>
   </properties>
   <dependencies>
     <dependency>
@@ -53,13 +55,12 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- Later versions need Maven 3.9. -->
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.3</version>
+        <version>5.1.14</version>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
         </configuration>
         <executions>

@@ -1,5 +1,5 @@
 name: Set up the build
-description: Installs JDK 25, Maven and micromamba in a Debian container. The scripts in .ci install the rest.
+description: Installs JDK 25, Maven 3.10, Node.js 26 and micromamba in a Debian container. The scripts in .ci install the rest.
 runs:
   using: composite
   steps:
@@ -12,6 +12,11 @@ runs:
       with:
         distribution: temurin
         java-version: 25
+    - shell: bash
+      run: build/install-maven /opt/maven && echo /opt/maven/bin >>"$GITHUB_PATH"
+    - uses: actions/setup-node@v5
+      with:
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none

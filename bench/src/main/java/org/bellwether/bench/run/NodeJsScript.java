@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /// A load generator in JavaScript. One process serves all turns, so that it stays warm.
 final class NodeJsScript {
-    private static final List<String> PACKAGES = List.of("bullmq@6.9.0", "ioredis@5.8.2");
+    private static final List<String> PACKAGES = List.of("bullmq@6.9.14", "ioredis@6.2.0");
 
     private final String file;
     private final Process process;

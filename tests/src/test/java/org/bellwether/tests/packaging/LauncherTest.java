@@ -219,7 +219,7 @@ class LauncherTest {
         for (var name : List.of("dirname", "grep", "tr"))
             program(tools.resolve(name), "PATH=/usr/bin:/bin exec " + name + " \"$@\"");
         var mac = Map.of("PATH", tools.toString(), "OSTYPE", "darwin24");
-        assertEquals("bell: Maven was not found. Install it with: brew install maven\n",
+        assertEquals("bell: Maven 3.10 was not found. Install it with: brew install maven\n",
                 run(2, dir, dir, mac, "dev"));
 
         // The search would find the JDK that runs this test.

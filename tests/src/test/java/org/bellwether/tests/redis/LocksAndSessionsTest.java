@@ -42,7 +42,7 @@ class LocksAndSessionsTest {
     static void resolveLibraries() throws Exception {
         assumeTrue(Terminal.has("mvn"), "mvn is not on the PATH");
         assertTrue(succeeds("mvn", "-B", "-q", "-f", PROGRAMS.resolve("pom.xml").toString(),
-                "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
+                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
                 "-Dmdep.outputFile=" + libraries.resolve("classpath")));
     }
 

@@ -31,14 +31,11 @@ final class JsonEncoder {
 
     private void append(@Nullable Object value, int depth) {
         state.chargeSteps(2);
-        if (value instanceof LuaString text) {
-            appendString(text);
-        } else if (value instanceof Double number) {
-            appendNumber(number);
-        } else if (value instanceof LuaTable table) {
-            appendTable(table, depth);
-        } else {
-            appendWord(value);
+        switch (value) {
+            case LuaString text -> appendString(text);
+            case Double number -> appendNumber(number);
+            case LuaTable table -> appendTable(table, depth);
+            case null, default -> appendWord(value);
         }
     }
 

@@ -22,6 +22,9 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 
 /// RocksDB's options, with their reasons, and the resources that all states of a storage share.
 final class Tuning implements AutoCloseable {
+    /// Until an upgrade is finalized, a node can go back to the last release, whose RocksDB must then
+    /// read these files. RocksDB's default rises with its version.
+    private static final int FILE_FORMAT = 6;
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int BACKGROUND_JOBS = 2;
     /// Number of files in level 0 that starts a compaction.
@@ -73,7 +76,8 @@ final class Tuning implements AutoCloseable {
     /// needs only one of each, and the cache can keep those that are used.
     private BlockBasedTableConfig files() {
         return new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter)
-                .setBlockSize(BLOCK_BYTES).setBlockSizeDeviation(BLOCK_FREE_PERCENT_MAX)
+                .setFormatVersion(FILE_FORMAT).setBlockSize(BLOCK_BYTES)
+                .setBlockSizeDeviation(BLOCK_FREE_PERCENT_MAX)
                 .setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true)
                 .setMetadataBlockSize(INDEX_BLOCK_BYTES)
                 .setIndexBlockRestartInterval(KEYS_PER_RESTART).setEnableIndexCompression(false)
