@@ -7,7 +7,7 @@ public final class CopyProgress {
     private long startedNanos = System.nanoTime();
 
     /// Leaves the time so far out of the rate.
-    void restart() {
+    public void restart() {
         startedNanos = System.nanoTime();
     }
 

@@ -31,6 +31,7 @@ public final class DirectImport implements SavedDataReader.Receiver {
     private final SortedLoad snapshot;
     private final LongAdder readKeys = new LongAdder();
     private final CopyProgress progress = new CopyProgress();
+    private final CopyProgress loading = new CopyProgress();
     private final List<ImportedCommand> ofFunctions = new ArrayList<>();
     private List<ImportedCommand> batch = new ArrayList<>();
     private long batchBytes;
@@ -93,8 +94,9 @@ public final class DirectImport implements SavedDataReader.Receiver {
     }
 
     private void onKeyLoaded() {
+        if (loadedKeys == 0) loading.restart();
         if (++loadedKeys % FileImport.REPORT_EVERY_KEYS == 0)
-            reporter.progress(progress.describe("loading", loadedKeys,
+            reporter.progress(loading.describe("loading", loadedKeys,
                     (double) loadedKeys / readKeys.sum()));
     }
 

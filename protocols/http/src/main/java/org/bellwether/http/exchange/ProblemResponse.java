@@ -126,7 +126,7 @@ public final class ProblemResponse {
                     : HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, over);
             case Refusal.Malformed malformed -> malformed.equals(Refusal.WRONG_TYPE)
                     ? of(HttpResponseStatus.CONFLICT, "wrong_type",
-                            "the key has another type; /v1/keys/contents shows it")
+                            "the key has another type; read it with a Redis client, or at /v1/keys/contents")
                     : badRequest(malformed.what());
             case Refusal.Rejected(var error) -> badRequest(error);
             case Refusal.Conflict(var what) -> of(HttpResponseStatus.CONFLICT, "conflict", what);
