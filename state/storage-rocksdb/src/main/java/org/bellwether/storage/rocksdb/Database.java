@@ -406,7 +406,9 @@ final class Database {
                 : NewKeyRun.NONE;
     }
 
-    /// Writes a batch atomically. @param of metadata of the last commit in the batch
+    /// Writes a batch atomically.
+    ///
+    /// @param of metadata of the last commit in the batch
     private void write(WriteBatch batch, CommitMetadata of) {
         try {
             db.write(writing, batch);
