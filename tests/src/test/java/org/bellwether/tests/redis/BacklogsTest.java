@@ -35,6 +35,8 @@ import redis.clients.jedis.exceptions.JedisClusterException;
 @Timeout(3_600)
 class BacklogsTest {
     private static final int JOBS = Integer.getInteger("bellwether.backlog.jobs", 10_000);
+    /// For the cases in which one script moves the whole backlog.
+    private static final int MANY_JOBS = Math.max(JOBS, 100_000);
     private static final int FILLERS = 4;
     private static final int JOBS_AFTER_FAILOVER = 200;
     /// Before Kombu 5.3, a worker that stops drops the reply to its last pop (Celery's issue 4354).
@@ -81,7 +83,7 @@ class BacklogsTest {
 
     @Test
     void bullMqRecoversStalledJobs() throws Exception {
-        assertEquals(Set.of(), lostJobs(QueueLibrary.BULLMQ, "stalled"));
+        assertEquals(Set.of(), lostJobs(QueueLibrary.BULLMQ, "stalled", MANY_JOBS));
     }
 
     @Test
@@ -136,18 +138,22 @@ class BacklogsTest {
 
     @Test
     void laravelRunsJobsThatAreDueTogether() throws Exception {
-        assertEquals(Set.of(), lostJobs(QueueLibrary.LARAVEL, "due"));
+        assertEquals(Set.of(), lostJobs(QueueLibrary.LARAVEL, "due", MANY_JOBS));
     }
 
     private static void expectAtMost(Set<String> lost, int lostMax) {
         assertTrue(lost.size() <= lostMax, () -> "more than " + lostMax + " are lost: " + lost);
     }
 
-    /// Returns the jobs that are neither done nor in the store after the failover.
     private Set<String> lostJobs(QueueLibrary library, String state) throws Exception {
+        return lostJobs(library, state, JOBS);
+    }
+
+    /// Returns the jobs that are neither done nor in the store after the failover.
+    private Set<String> lostJobs(QueueLibrary library, String state, int count) throws Exception {
         var program = library.olderProgram();
         var keys = Keys.of(library);
-        var jobs = fill(program, state);
+        var jobs = fill(program, state, count);
         var worker = cluster.start(program, "work", cluster.ports().getFirst());
         awaitWhileJobsMove(keys, worker, () -> done(worker) > 0);
 
@@ -167,8 +173,8 @@ class BacklogsTest {
     }
 
     /// Returns the IDs of the jobs that have to run.
-    private Set<String> fill(List<String> program, String state) {
-        int share = Math.ceilDiv(JOBS, FILLERS);
+    private Set<String> fill(List<String> program, String state, int count) {
+        int share = Math.ceilDiv(count, FILLERS);
         var fillers = IntStream.range(0, FILLERS).mapToObj(number -> cluster.start(program, "fill",
                 cluster.ports().getFirst(), state, Integer.toString(number * share),
                 Integer.toString(share))).toList();
