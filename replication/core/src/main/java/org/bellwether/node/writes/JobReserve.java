@@ -1,6 +1,7 @@
 package org.bellwether.node.writes;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -10,7 +11,9 @@ import java.util.function.LongSupplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.jobs.JobPayloads;
+import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.redelivery.WorkerSigns;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.store.KeySelection;
@@ -80,25 +83,28 @@ final class JobReserve {
         return isShort;
     }
 
-    /// Called for each write that is accepted.
-    void onAccepted(WorkerSigns write, Set<Quota> quotas) {
+    /// Called when the entry's last write is accepted.
+    void onAccepted(OpenEntry entry) {
+        var write = entry.workerSigns();
         if (write.jobs() == WorkerSigns.Jobs.NONE && write.takenIds().isEmpty()) return;
         if (write.jobs() == WorkerSigns.Jobs.UNKNOWN) {
             doubtEndNanos = parts.loop().nanoTime() + DOUBT_NANOS;
-            for (var each : quotas)
-                if (isInnermost(each, quotas)) doubtEndsOfQuotas.put(each.keys(), doubtEndNanos);
-            if (quotas.isEmpty()) unlimitedDoubtEndNanos = doubtEndNanos;
+            for (var take : entry.takes())
+                doubt(take.key(), entry.quotasOfWrite().keySet());
         }
         write.takenIds().forEach(takenIds::addLast);
         while (takenIds.size() > IDS_MAX)
             takenIds.removeFirst();
     }
 
-    /// A quota around that of a queue also contains other applications, which its job cannot reach.
-    private static boolean isInnermost(Quota quota, Set<Quota> all) {
-        var prefix = quota.keys().prefix();
-        return all.stream().map(each -> each.keys().prefix())
-                .noneMatch(other -> other.length() > prefix.length() && other.startsWith(prefix));
+    /// Only the innermost quota counts: one around it also contains other applications, which the job
+    /// cannot reach.
+    private void doubt(Location queue, Set<Quota> quotas) {
+        quotas.stream().map(Quota::keys)
+                .filter(keys -> keys.contains(queue.database(), queue.key()))
+                .max(Comparator.comparingInt(keys -> keys.prefix().length()))
+                .ifPresentOrElse(keys -> doubtEndsOfQuotas.put(keys, doubtEndNanos),
+                        () -> unlimitedDoubtEndNanos = doubtEndNanos);
     }
 
     /// Whether the jobs of a write must stay in their queue, because their client might drop them.

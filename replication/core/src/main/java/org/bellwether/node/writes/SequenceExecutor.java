@@ -92,8 +92,7 @@ final class SequenceExecutor {
             }
             if (step instanceof Command && outcome instanceof Outcome.Applied)
                 parts.queues().onWrite(entry);
-            if (entry.hasChanged())
-                space.jobs.onAccepted(entry.workerSigns(), entry.quotasOfWrite().keySet());
+            if (entry.hasChanged()) space.jobs.onAccepted(entry);
             long nowNanos = parts.loop().nanoTime();
             write.onExecuted(outcomes.size(), nowNanos - lastNanos);
             lastNanos = nowNanos;

@@ -330,8 +330,7 @@ final class WriteExecutor implements Execution {
             return false;
         }
         if (outcome instanceof Outcome.Applied) parts.queues().onWrite(entry);
-        if (entry.hasChanged())
-            space.jobs.onAccepted(entry.workerSigns(), entry.quotasOfWrite().keySet());
+        if (entry.hasChanged()) space.jobs.onAccepted(entry);
         if (write.id instanceof RequestId.BlockedPop pop && entry.hasChanged())
             parts.waits().get().onPopped(pop);
         // Such a refusal would count as accepted if it waited for its entry.
