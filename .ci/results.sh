@@ -24,6 +24,10 @@ record() { # PART COMMIT RESULT SECONDS REASON
     echo "$(date -u +%F) $2 $3 $4${5:+ $5}" >"$results/$1"
 }
 
+forget_pass() { # PART
+    if [[ "$(result_of "$1")" = *" passed "* ]]; then rm "$results/$1"; fi
+}
+
 has_recent_pass() { # PART
     local day commit result _
     read -r day commit result _ < <(result_of "$1")

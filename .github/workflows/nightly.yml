@@ -21,4 +21,7 @@ jobs:
           fetch-depth: 0
       - uses: ./.github/actions/setup
       # Exit code 3 means "not run". Some parts need cgroups v1, which these runners lack.
-      - run: .ci/run nightly || [ $? = 3 ]
+      - run: |
+          .ci/run nightly | tee /tmp/nightly.log || [ $? = 3 ]
+          ! grep '^== .* not run ' /tmp/nightly.log | grep -v 'cgroups v1'
+        shell: bash

@@ -66,6 +66,7 @@ class TestRunnerTest {
                 echo 'echo the build starts >&2; exit 9' >packaging/build
                 cp ../parts .ci
                 touch ../{buildah,helm,dpkg-deb,apt-get}
+                echo 'exit 1' >../micromamba
                 chmod +x ../* packaging/build
                 git init -q
                 commit""");
@@ -83,8 +84,11 @@ class TestRunnerTest {
     void aCommitGetsTheSamples_ifTheMachineCanRunThem() throws IOException {
         run(0, ".ci/run");
         assertEquals(List.of("verify", "integration", "sampled"), takeSteps());
-        expect("samples +not run .*magic",
-                run(0, "echo 'samples needs magic' >>.ci/parts; .ci/run"));
+        expect("samples +not run .*conda-forge",
+                run(0, "echo 'samples conda A:absent:absent' >>.ci/parts; .ci/run"));
+        expect("samples +not run .*it needs",
+                run(3, "echo 'exit 1' >../node; chmod +x ../node;"
+                        + " echo 'samples needs node' >>.ci/parts; .ci/run"));
         expect("usual +not run .*magic", run(3, "echo 'usual needs magic' >>.ci/parts; .ci/run"));
     }
 
@@ -148,6 +152,13 @@ class TestRunnerTest {
                 .ci/run two
                 git reset -q HEAD~
                 packaging/release"""));
+    }
+
+    @Test
+    void anInterruptedRunLeavesNoEarlierPass() throws IOException {
+        run(0, ".ci/run release");
+        interrupt("two=hang .ci/run two");
+        expect("pass: two\n", run(2, "packaging/release"));
     }
 
     @Test

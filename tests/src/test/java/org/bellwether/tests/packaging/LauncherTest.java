@@ -239,6 +239,14 @@ class LauncherTest {
         assertFalse(said.contains("noise"), said);
     }
 
+    @Test
+    void anOldMavenIsNamedAsTheCause(@TempDir Path dir) throws Exception {
+        checkout(dir);
+        program(dir.resolve("bin/mvn"), "echo 'Apache Maven 3.8.7'; exit 1");
+        var said = run(2, dir, dir, Map.of(), "dev");
+        assertTrue(said.contains("Maven 3.10 or later is needed"), said);
+    }
+
     /// As for a user who does not own the checkout.
     @Test
     void jarThatExistsIsUsedWhereNothingCanBeBuilt(@TempDir Path dir) throws Exception {
