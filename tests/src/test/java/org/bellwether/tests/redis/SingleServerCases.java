@@ -149,6 +149,7 @@ abstract class SingleServerCases {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // Lettuce has no other cache, and applications use this one
     void lettuceCachesValues() {
         var library = io.lettuce.core.RedisClient.create();
         int node = cluster.others(cluster.awaitLeader(cluster.nodes())).getFirst();
