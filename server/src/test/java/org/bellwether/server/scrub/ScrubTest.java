@@ -205,21 +205,12 @@ class ScrubTest {
         put(server, "l", "x".repeat(10_000));
     }
 
-    /// RocksDB rewrites its only file after the next view, so that compaction must come first.
-    private void corruptBlockOfStoppedNode(int node) throws Exception {
-        var flushed = fileWithValue(node, ".*\\.sst");
-        try (var _ = LocalServers.startExisting(scrubbing(node))) {
-            Await.until("the compaction", () -> Files.notExists(flushed));
-        }
-        corruptValue(node, ".*\\.sst");
-    }
-
     @Test
     void badBlockDoesNotStopASingleNode() throws Exception {
         try (var server = LocalServers.startSingle(nodes.config(1))) {
             putBetweenLargeValues(server);
         }
-        corruptBlockOfStoppedNode(1);
+        corruptValue(1, ".*\\.sst");
         try (var server = LocalServers.startSingle(scrubbing(1))) {
             Await.until("the finding", () -> metric(server, CORRUPT) == 1);
             for (int pass = 0; pass < 3; pass++)
@@ -236,7 +227,7 @@ class ScrubTest {
         putBetweenLargeValues(first.getFirst());
         assertEquals(10_000, get(first.get(2), "/v1/kv/l").length());
         first.get(2).close();
-        corruptBlockOfStoppedNode(3);
+        corruptValue(3, ".*\\.sst");
         try (var server = LocalServers.startExisting(scrubbing(3))) {
             awaitRepairs(server, 1);
 
@@ -254,7 +245,7 @@ class ScrubTest {
         putBetweenLargeValues(first.getFirst());
         assertEquals(10_000, get(first.getLast(), "/v1/kv/l").length());
         first.getFirst().close();
-        corruptBlockOfStoppedNode(1);
+        corruptValue(1, ".*\\.sst");
         first.getLast().close();
         Files.delete(nodes.directory(2).resolve("tables/active"));
 
