@@ -3,6 +3,7 @@ package org.bellwether.resp.connection;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import org.bellwether.api.Limits;
+import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.protocol.LargeRequests;
 import org.bellwether.resp.protocol.RequestLimits;
 import org.bellwether.resp.session.RespPortState;
@@ -36,7 +37,10 @@ final class PortParsing {
 
     /// @param authenticated whether the client has passed `AUTH`, or needs no password
     RequestLimits requestLimits(boolean authenticated) {
-        return authenticated ? limits : RequestLimits.beforeAuth();
+        if (authenticated) return limits;
+        return server.config().waives(RespConfig.Waiver.SENTINEL_LOGIN)
+                ? RequestLimits.ofOpenSentinel()
+                : RequestLimits.beforeAuth();
     }
 
     @SuppressWarnings("ReferenceEquality") // Called for each read from a socket.

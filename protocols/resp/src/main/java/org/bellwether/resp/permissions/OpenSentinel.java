@@ -17,7 +17,9 @@ public final class OpenSentinel {
     /// is closed, so that these clients cannot use up a port's memory or its limit for patterns.
     private static final Set<Bytes> SUBSCRIPTIONS = Stream
             .of("*", "switch-master", "slave", "sentinel", "sdown", "odown", "reboot",
-                    "slave-reconf-done", "replica-reconf-done", "failover-end")
+                    "slave-reconf-done", "replica-reconf-done", "failover-end",
+                    "failover-end-for-timeout", "elected-leader", "reset-master",
+                    "fix-slave-config", "convert-to-slave", "role-change")
             .flatMap(event -> Stream.of("", "+", "-", "[-+]", "[+-]").map(sign -> sign + event))
             .map(Bytes::utf8).collect(Collectors.toUnmodifiableSet());
 

@@ -35,4 +35,11 @@ public record RequestLimits(int argumentsMax, int argumentBytesMax, int requestB
                         * NodeLimits.RESP_STRANGER_ARGUMENT_BYTES_MAX,
                 NodeLimits.RESP_INLINE_BYTES_MAX, true);
     }
+
+    /// Like [#beforeAuth], with room for the events to which Lettuce subscribes at a Sentinel.
+    public static RequestLimits ofOpenSentinel() {
+        var usual = beforeAuth();
+        return new RequestLimits(2 * usual.argumentsMax, usual.argumentBytesMax,
+                usual.requestBytesMax, usual.inlineBytesMax, true);
+    }
 }

@@ -26,7 +26,7 @@ public final class ChannelPermissions {
             .copyOf(bytes("+switch-master", "+slave", "+sdown", "-sdown"));
     /// How the channels and patterns begin to which clients of Sentinel subscribe.
     private static final List<Bytes> SENTINEL_PREFIXES = bytes("+", "-", "[-+]", "[+-]",
-            "switch-master");
+            "switch-master", "failover-end", "fix-slave-config");
     private static final Bytes ALL = Bytes.utf8("*");
 
     private static final Set<String> OF_SUBSCRIBE = Set.of(CommandRule.ALL, "@pubsub", "@slow",
