@@ -45,7 +45,7 @@
 
   <properties>
     <!-- The version of the program, its packages and its libraries stands only here. -->
-    <revision>0.6.0</revision>
+    <revision>0.7.0</revision>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>

@@ -7,7 +7,7 @@
 #
 # To declare users, settings and backups, see docs/unattended-start.md.
 x-container: &container
-  image: localhost/bellwether:0.6.0
+  image: localhost/bellwether:0.7.0
   stop_grace_period: 30s
   read_only: true
   tmpfs: [/tmp]

@@ -154,7 +154,7 @@ spec:
               app: bellwether
       containers:
         - name: bellwether
-          image: localhost/bellwether:0.6.0
+          image: localhost/bellwether:0.7.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:

@@ -15,7 +15,7 @@
     <dependency>
       <groupId>org.bellwether</groupId>
       <artifactId>bellwether-embedded</artifactId>
-      <version>0.6.0</version>
+      <version>0.7.0</version>
     </dependency>
     <!-- Any logger for SLF4J. -->
     <dependency>
