@@ -203,7 +203,9 @@ public final class Export implements AutoCloseable {
     private long writeFile(Moment moment, RdbFormat format, Consumer<byte[]> parts) {
         var file = new RdbFileWriter(format, parts);
         var only = request.only;
-        if (only == null) {
+        if (request.follows) {
+            new RdbSnapshot(moment, request.keys).writeForReplica(file);
+        } else if (only == null) {
             new RdbSnapshot(moment, request.keys).writeTo(file);
         } else {
             var value = moment.valueIn(moment.catalog().rowKey(only.database, only.key));

@@ -2,14 +2,18 @@ package org.bellwether.archive.exporting;
 
 import java.io.IOException;
 import java.util.List;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.KeyView;
+import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.keyspace.TraitsRow;
 import org.bellwether.machine.keyspace.WrittenRows;
 import org.bellwether.machine.views.ViewKeyspace;
+import org.bellwether.redis.dump.RawValue;
 import org.bellwether.redis.dump.RdbFileWriter;
 import org.bellwether.redis.dump.RdbFormat;
 import org.bellwether.redis.dump.RdbOmission;
+import org.bellwether.redis.dump.ReturnedQueues;
 import org.bellwether.storage.View;
 import org.bellwether.store.KeySelection;
 
@@ -24,6 +28,11 @@ public final class RdbSnapshot {
         void run(RdbSnapshot snapshot) throws IOException;
     }
 
+    @FunctionalInterface
+    private interface LeasedKeys {
+        void visit(Bytes key, RawValue value, LeaseRow lease);
+    }
+
     RdbSnapshot(Moment moment, KeySelection keys) {
         this.moment = moment;
         this.keys = keys;
@@ -33,15 +42,10 @@ public final class RdbSnapshot {
     /// with a lease, which would never end there, and returns their number.
     public static long writeUnleased(View tables, KeySelection keys, RdbFileWriter file) {
         var keyspace = new ViewKeyspace(tables);
-        var catalog = keyspace.catalog();
         long[] leased = {0};
-        new Moment(new KeyView(tables, catalog), keyspace, new WrittenRows(0), List.of())
-                .forEach(keys, (database, key, value) -> {
-                    if (database == 0 && TraitsRow.isLeased(catalog, tables::get, key))
-                        leased[0]++;
-                    else
-                        file.writeKey(database, key, value);
-                });
+        var moment = new Moment(new KeyView(tables, keyspace.catalog()), keyspace,
+                new WrittenRows(0), List.of());
+        new RdbSnapshot(moment, keys).writeWithoutClients(file, (_, _, _) -> leased[0]++);
         return leased[0];
     }
 
@@ -62,11 +66,41 @@ public final class RdbSnapshot {
     }
 
     /// Writes the keys, and does not finish the file. The functions come only with all keys.
+    /// No client renews a lease or confirms a pop in a file, so leases end, and pops return.
     public void writeTo(RdbFileWriter file) {
-        if (keys.isAll()) moment.functions().forEach(file::writeFunctions);
+        writeFunctions(file);
+        // The date of the last entry can be old, and this node's clock slow.
+        long nowMillis = Math.max(moment.keyspace().now().clockMillis(),
+                System.currentTimeMillis());
+        writeWithoutClients(file, (key, value, lease) -> {
+            file.writeKey(0, key, value, nowMillis + lease.ttlMillis());
+            file.omit(RdbOmission.LEASES, 1);
+        });
+    }
+
+    /// Writes the keys as they are stored, for a replica that gets their changes afterwards.
+    void writeForReplica(RdbFileWriter file) {
+        writeFunctions(file);
         moment.forEach(keys, file::writeKey);
-        if (keys.reaches(0))
-            file.omit(RdbOmission.LEASES, moment.catalog().coordination().leases());
-        file.omit(RdbOmission.KEPT_POPS, moment.catalog().kept().pops());
+    }
+
+    private void writeFunctions(RdbFileWriter file) {
+        if (keys.isAll()) moment.functions().forEach(file::writeFunctions);
+    }
+
+    private void writeWithoutClients(RdbFileWriter file, LeasedKeys leased) {
+        var queues = new ReturnedQueues(moment.keyspace(), keys);
+        for (int database : keys.databases()) {
+            moment.forEach(new KeySelection(keys.prefix(), database), (_, key, value) -> {
+                var lease = database == 0 ? TraitsRow.leaseOf(moment.keyspace(), key) : null;
+                if (queues.replaces(database, key)) return;
+                if (lease == null)
+                    file.writeKey(database, key, value);
+                else
+                    leased.visit(key, value, lease);
+            });
+            queues.writeTo(file, database);
+        }
+        file.omit(RdbOmission.KEPT_POPS, queues.pops());
     }
 }

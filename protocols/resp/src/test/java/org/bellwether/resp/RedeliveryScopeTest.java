@@ -7,16 +7,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
+import org.bellwether.archive.resp.Endpoint;
+import org.bellwether.archive.resp.KeyCounter;
+import org.bellwether.archive.resp.RespSocket;
+import org.bellwether.archive.resp.SnapshotRequest;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.call.PopRelease;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.queues.QueueReport;
+import org.bellwether.redis.dump.RdbOmission;
 import org.bellwether.store.ClusterEvent;
 import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
@@ -156,6 +162,23 @@ class RedeliveryScopeTest {
         assertKeys("rq:queue:a rq:queue:a:intermediate rq:queue:burst active own:intermediate"
                 + " rq:queue:replaced:intermediate rq:queue:deleted:intermediate"
                 + " rq:queue:no:intermediate");
+    }
+
+    @Test
+    void anExportHasUnconfirmedJobsInTheirQueues() throws Exception {
+        dropConfirmations();
+        take("queue:a", "BRPOP # 0");
+        take("schedule", TAKE_DUE + "#");
+        var contents = new KeyCounter();
+
+        try (var export = RespSocket
+                .open(new Endpoint(ports.addressOf(replica), null, Endpoint.Account.NONE))) {
+            SnapshotRequest.read(export, contents);
+        }
+
+        assertEquals("0", admin.say("DBSIZE"));
+        assertEquals(2, contents.keys);
+        assertEquals(Map.of(RdbOmission.KEPT_POPS, 2L), contents.omissions);
     }
 
     @ParameterizedTest

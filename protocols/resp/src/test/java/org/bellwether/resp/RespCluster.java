@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.bellwether.api.Address;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.archive.exporting.Exports;
 import org.bellwether.frontend.connections.SocketLoops;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.ClusterSecurity;
@@ -80,6 +81,7 @@ final class RespCluster implements AutoCloseable {
         var backend = new RespBackend(
                 new RespNode(store, store, store, loops.next(), new SplittableRandom()), scripts);
         backend.node().setRedelivery(node.node.redelivery());
+        backend.node().setExports(new Exports(loop(), store::watchTables));
         var server = new RespServer(backend, "test", RespConfig.DEFAULT);
         server.port().secure(security, _ -> false);
         node.node.runScripts(scripts);
@@ -100,8 +102,12 @@ final class RespCluster implements AutoCloseable {
     }
 
     /// Returns a client that is closed with the cluster.
+    Address addressOf(RunningNode node) {
+        return Objects.requireNonNull(addresses.get(node));
+    }
+
     RespClient connect(RunningNode node) throws IOException {
-        clients.add(new RespClient(Objects.requireNonNull(addresses.get(node))));
+        clients.add(new RespClient(addressOf(node)));
         return clients.getLast();
     }
 

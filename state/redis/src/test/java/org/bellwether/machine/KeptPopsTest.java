@@ -72,6 +72,21 @@ class KeptPopsTest {
         assertEquals(KeptTotals.NONE, machine.kept());
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            RPUSH # d               | a b c d | ''
+            RPUSH #:intermediate a  | a b c   | a
+            LREM #:intermediate 1 a | b c     | ''
+            """)
+    void aJobOfRqLeavesItsIntermediateListUnlessItHasStarted(String line, String queued,
+            String intermediate) {
+        machine.write(new SettingsEdit(Map.of(Setting.REDELIVER_AUTO, "yes"))).orThrow();
+        machine.play(("RPUSH # a b c; " + "LMOVE # #:intermediate LEFT RIGHT; ".repeat(2) + line
+                + "; RETURN").replace("#", "rq:queue:q"));
+        assertEquals(queued, elements(0, "rq:queue:q"));
+        assertEquals(intermediate, elements(0, "rq:queue:q:intermediate"));
+    }
+
     @Test
     void manyPopsReturnInOrder_areNoKeys_andLeaveNoRows() {
         var jobs = Calls.numbered("#" + "j".repeat(300), 0, 600);

@@ -1,5 +1,7 @@
 package org.bellwether.machine;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.fields.PopId;
+import org.bellwether.jobs.LibraryQueue;
 import org.bellwether.machine.call.KeepingPop;
 import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.rows.KeptTotals;
@@ -86,11 +89,12 @@ final class QueueMachine {
             case "PERSIST" -> new Command.Expire(key, Expiry.NEVER, When.ALWAYS);
             case "FLUSHALL" -> new Command.Clear();
             case "CONFIRM" -> PopRelease.CONFIRM_POPS.of(pops);
-            case "RETURN" -> PopRelease.RETURN_POPS.of(pops);
             default -> {
                 var call = RedisCommands.call(words);
                 if (!call.signature().writes()) yield new Read.DefinedQuery(call, 0, 0);
-                boolean keeps = isSingle && RedisCommands.ALL.roleOf(call).isPop();
+                var role = RedisCommands.ALL.roleOf(call);
+                boolean keeps = isSingle
+                        && (role.isPop() || LibraryQueue.isRqMove(role, call.arguments()));
                 yield new Command.DefinedCall(keeps ? KeepingPop.of(call, nextPop()) : call);
             }
         };
@@ -102,11 +106,21 @@ final class QueueMachine {
             switch (line) {
                 case "LATER" -> millis += 1_000;
                 case "LEASE" -> write(new LeaseEdit.Grant(7, 600_000, "")).orThrow();
+                case "RETURN" -> returnPops();
                 default -> write(line.startsWith("EVAL ")
                         ? new Command.Program(Bytes.utf8(line.substring(5)))
                         : (Command) step(line, true)).orThrow();
             }
         }
+    }
+
+    /// An export has the pops back in their queues already, so their return must not change it.
+    private void returnPops() {
+        // Like the return, this advances the clock of the tables.
+        write(PopRelease.CONFIRM_POPS.of(List.of(new PopId(NODE, -1)))).orThrow();
+        var exported = ExportedQueues.of(leader.tables);
+        write(PopRelease.RETURN_POPS.of(pops)).orThrow();
+        assertEquals(exported, ExportedQueues.of(leader.tables));
     }
 
     /// Returns the strings and numbers in the reply to a read.

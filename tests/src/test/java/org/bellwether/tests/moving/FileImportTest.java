@@ -28,6 +28,7 @@ import org.bellwether.redis.rdb.RdbWriter;
 import org.bellwether.redis.toolkit.Words;
 import org.bellwether.server.config.StartException;
 import org.bellwether.testing.Await;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.BellProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -459,6 +460,22 @@ class FileImportTest {
             cluster.run(Exit.OK, "import", dir.resolve(name), "--flush");
             assertTrue(node.httl("hash", "f").getFirst() > 0);
         }
+    }
+
+    @Test
+    void anExportedKeyEndsWithTheTtlOfItsLease() throws Exception {
+        var lease = TestHttp.once(TestHttp.request("POST", cluster.http, "/v1/leases?ttl=600s"))
+                .body().split("\"", -1)[3];
+        TestHttp.once(TestHttp.request("PUT", cluster.http, "/v1/kv/lock?lease=" + lease, "mine"));
+        var file = dir.resolve("leased.rdb");
+        assertTrue(cluster.run(Exit.OK, "export", file).contains("1 keys expire"));
+        TestHttp.once(TestHttp.request("DELETE", cluster.http, "/v1/leases/" + lease));
+
+        load(Exit.OK, file);
+
+        long ttl = node.ttl("lock");
+        assertTrue(ttl > 0 && ttl <= 601, () -> "TTL " + ttl);
+        assertEquals(-1, node.ttl("old"));
     }
 
     private List<String> headersOfExports(String name) throws IOException {

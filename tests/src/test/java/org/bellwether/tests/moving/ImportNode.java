@@ -15,7 +15,7 @@ import redis.clients.jedis.Jedis;
 /// A cluster of one node in the process of the test, and `bell` commands for it.
 final class ImportNode implements AutoCloseable {
     final Address resp;
-    private final Address http;
+    final Address http;
     private final Server server;
 
     ImportNode(Path dir) throws StartException {

@@ -99,7 +99,7 @@ public final class KeptPops {
     /// Returns what a pop could still put back, with the present names of its queues.
     ///
     /// @param withLists false if empty arrays may stand for the elements of lists
-    public static List<TakenElements> returnable(ChangedKeyspace keyspace, PopId id,
+    public static List<TakenElements> returnable(Keyspace keyspace, PopId id,
             boolean withLists, Work work) {
         var value = new HiddenTree(keyspace, RowKeys.KEPT_POPS).tree.get(id.encode());
         if (value == null) return List.of();

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.machine.tree.TreeReader;
 import org.bellwether.redis.collection.HashOrder;
@@ -15,10 +17,13 @@ import org.bellwether.redis.hash.HashField;
 import org.bellwether.redis.hash.StoredHash;
 import org.bellwether.redis.rdb.RdbWriter;
 import org.bellwether.redis.toolkit.Words;
+import org.bellwether.redis.zset.ScoredMember;
 import org.bellwether.redis.zset.StoredSortedSet;
 
 /// Writes an RDB file in parts, so neither the file nor a collection need fit into memory.
 public final class RdbFileWriter {
+    static final byte[] BY_SCORE = {StoredSortedSet.BY_SCORE};
+
     private static final int PART_BYTES = 64 * 1024;
 
     private final RdbFormat format;
@@ -43,15 +48,14 @@ public final class RdbFileWriter {
     }
 
     public void writeKey(int inDatabase, Bytes key, RawValue value) {
-        if (inDatabase != database) {
-            out.writeByte(RdbFileReader.DATABASE);
-            out.writeNumber(inDatabase);
-            database = inDatabase;
-        }
-        if (value.expires()) {
-            out.writeByte(RdbFileReader.DATE_MILLIS);
-            out.writeFixed(value.expiresMillis());
-        }
+        writeKey(inDatabase, key, value, Versioned.NEVER);
+    }
+
+    /// @param latestMillis a date at which the key expires, unless it does earlier
+    public void writeKey(int inDatabase, Bytes key, RawValue value, long latestMillis) {
+        place(inDatabase, value.expires() && (latestMillis == Versioned.NEVER
+                || value.expiresMillis() < latestMillis) ? value.expiresMillis() : latestMillis);
+
         switch (value.type()) {
             case STRING -> {
                 begin(DumpType.STRING, key);
@@ -68,6 +72,25 @@ public final class RdbFileWriter {
                         .write(value.stream());
                 if (value.stream().remembersMessages()) omit(RdbOmission.MESSAGES, 1);
             }
+        }
+    }
+
+    /// The caller then writes so many strings of a list, or members of a sorted set.
+    void beginCollection(Location key, DumpType type, long expiresMillis, long size) {
+        place(key.database(), expiresMillis);
+        begin(type, key.key());
+        out.writeNumber(size);
+    }
+
+    private void place(int inDatabase, long expiresMillis) {
+        if (inDatabase != database) {
+            out.writeByte(RdbFileReader.DATABASE);
+            out.writeNumber(inDatabase);
+            database = inDatabase;
+        }
+        if (expiresMillis != Versioned.NEVER) {
+            out.writeByte(RdbFileReader.DATE_MILLIS);
+            out.writeFixed(expiresMillis);
         }
     }
 
@@ -99,7 +122,7 @@ public final class RdbFileWriter {
     }
 
     /// A large string is not copied whole.
-    private void writeString(byte[] string) {
+    void writeString(byte[] string) {
         out.writeNumber(string.length);
         int at = 0;
         do {
@@ -123,14 +146,18 @@ public final class RdbFileWriter {
     }
 
     private void writeSortedSet(Bytes key, TreeReader tree) {
-        byte[] byScore = {StoredSortedSet.BY_SCORE};
         begin(DumpType.ZSET, key);
-        out.writeNumber(tree.count(byScore));
-        tree.forEach(byScore, element -> {
-            var member = StoredSortedSet.memberIn(element);
-            writeString(member.member());
-            out.writeFixed(Double.doubleToRawLongBits(member.score()));
-        });
+        out.writeNumber(tree.count(BY_SCORE));
+        writeMembers(tree);
+    }
+
+    void writeMembers(TreeReader set) {
+        set.forEach(BY_SCORE, element -> writeMember(StoredSortedSet.memberIn(element)));
+    }
+
+    void writeMember(ScoredMember member) {
+        writeString(member.member());
+        out.writeFixed(Double.doubleToRawLongBits(member.score()));
     }
 
     private void writeHash(Bytes key, TreeReader tree) {

@@ -9,10 +9,10 @@ public enum RdbOmission {
             "the file lacks %d libraries of functions; --for redis-7.0 keeps them"), //
     MESSAGES("streams-without-messages", "in this file, %d streams do not remember the messages"
             + " of XADD IDMP; `bell backup` keeps them"), //
-    LEASES("omitted-leases",
-            "the file lacks %d leases, so their keys do not expire; `bell backup` keeps them"), //
-    KEPT_POPS("omitted-kept-pops", "the file lacks the jobs of %d pops that are not confirmed yet;"
-            + " stop the workers first, or use `bell backup`");
+    LEASES("leased-keys", "in this file, %d keys expire one TTL of their lease after the export;"
+            + " `bell backup` keeps the leases"), //
+    KEPT_POPS("returned-pops", "in this file, the jobs of %d unconfirmed pops are back in their"
+            + " queues, and may run twice; to avoid that, stop the workers first");
 
     private final String attribute;
     private final String warning;

@@ -34,9 +34,9 @@ public enum RedeliveredMembers implements SortedSetLayout {
     @Override
     public boolean addIfMissing(CommandScope scope, Bytes key, byte[] kept) {
         var set = StoredSortedSet.findOrCreate(scope, key);
-        var member = Arrays.copyOfRange(kept, Double.BYTES, kept.length);
-        if (!Double.isNaN(set.score(member))) return false;
-        set.add(new ScoredMember(member, ByteBuffer.wrap(kept).getDouble()));
+        var member = ScoredMember.ofKept(kept);
+        if (!Double.isNaN(set.score(member.member()))) return false;
+        set.add(member);
         scope.keys().announce(key, "zadd");
         return true;
     }

@@ -1,5 +1,6 @@
 package org.bellwether.redis.zset;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +19,12 @@ public record ScoredMember(byte[] member, double score) {
             each -> StoredSortedSet.sortable(each.score), ORDER, each -> each.member.length);
     /// Sorted elements are not in the order of the heap, so each later use of one misses the processor's cache.
     private static final int MOVED_STEPS = 13;
+
+    /// Decodes a member as redelivery keeps it, behind its score.
+    public static ScoredMember ofKept(byte[] kept) {
+        return new ScoredMember(Arrays.copyOfRange(kept, Double.BYTES, kept.length),
+                ByteBuffer.wrap(kept).getDouble());
+    }
 
     /// Puts the elements into the order of a sorted set.
     static void sort(List<ScoredMember> elements, Work work) {

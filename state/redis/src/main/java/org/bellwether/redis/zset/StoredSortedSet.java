@@ -13,6 +13,7 @@ import org.bellwether.machine.scope.StoredCollection;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.TreeCursor;
+import org.bellwether.machine.tree.TreeReader;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.redis.collection.ElementScan;
 import org.bellwether.redis.collection.HashOrder;
@@ -122,6 +123,12 @@ public final class StoredSortedSet {
     public double score(byte[] member) {
         var value = tree.get(memberKey(member));
         return value == null || isStale(member, scoreIn(value)) ? Double.NaN : scoreIn(value);
+    }
+
+    /// Whether the set in a view has this member.
+    public static boolean contains(TreeReader set, byte[] member) {
+        var value = set.get(HashOrder.key(BY_MEMBER, member, new Work(Long.MAX_VALUE)));
+        return value != null && set.get(scoreKey(sortable(scoreIn(value)), member)) != null;
     }
 
     /// Whether the member of an entry in the first half was removed.
