@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /// An answer of `/v1/backups`.
 ///
-/// @param fields       nodes of earlier versions send neither `health` nor `syncing`
 /// @param whyUnchecked why [#sync] has no result; null if it has one
 record BackupsState(Map<?, ?> fields, @Nullable String whyUnchecked) {
     static final String PATH = "/v1/backups";
@@ -39,7 +38,6 @@ record BackupsState(Map<?, ?> fields, @Nullable String whyUnchecked) {
         var state = this;
         if (canSync()) {
             var answer = client.ask(Call.of("POST", PATH + "/sync").asRepeatable());
-            if (answer.status() == 404 || answer.status() == 405) return ofEarlierVersion();
             if (answer.status() != 200) {
                 return new BackupsState(fields,
                         "the backups cannot be checked: " + ServerProblem.of(answer));
@@ -49,18 +47,18 @@ record BackupsState(Map<?, ?> fields, @Nullable String whyUnchecked) {
         long deadline = System.nanoTime() + SYNC_MAX.toNanos();
         while (state.is("syncing") && System.nanoTime() - deadline < 0)
             state = poll(client);
-        if (state.isActive() && !state.canSync()) return state.ofEarlierVersion();
+        if (state.isActive() && !state.canSync()) return state.unchecked();
         return !state.is("syncing")
                 ? state
                 : new BackupsState(state.fields, "the uploader has not uploaded the last writes"
                         + " within " + SYNC_MAX.toSeconds() + " s");
     }
 
-    private BackupsState ofEarlierVersion() {
+    private BackupsState unchecked() {
         System.err.println(
                 "bell: warning: the backups were not checked just now, and may lack the writes since "
                         + uploadedUntil()
-                        + ": a node runs an earlier version, or the uploader has not started");
+                        + ": the uploader has not started");
         return this;
     }
 
