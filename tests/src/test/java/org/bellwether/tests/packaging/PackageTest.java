@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PackageTest {
     private static final Pattern LINK = Pattern.compile("\\]\\(([^):#]+)(?:#[^)]*)?\\)");
     private static final String MANUAL = "/usr/share/doc/bellwether";
+    private static final int STOPPED_BY_SIGTERM = 143;
 
     @TempDir
     private static Path packages;
@@ -78,6 +79,24 @@ class PackageTest {
             assertEquals("v", run(bell, "get", "k", "--node", http, "--timeout", "60s"));
             assertContains("-XX:AOTCache=" + directory,
                     cluster.children().getFirst().info().commandLine().orElseThrow());
+        }
+    }
+
+    @Test
+    void nodeFromTheArchiveStopsWithoutAWarning(@TempDir Path dir) throws Exception {
+        run("tar", "-C", dir.toString(), "--strip-components", "1", "-xzf",
+                built(".tar.gz").toString());
+        int port = Ports.row(3);
+        try (var node = BellProcess.startAs(List.of(dir + "/bin/bell"), "serve", "--new", "--dir",
+                dir + "/data", "--http", "127.0.0.1:" + port, "--peer", "127.0.0.1:" + (port + 1),
+                "--resp", "127.0.0.1:" + (port + 2))) {
+            node.awaitLine("serving");
+            run(dir + "/bin/bell", "put", "k", "v", "--node", "127.0.0.1:" + port, "--timeout",
+                    "60s");
+            node.signal("TERM");
+            assertEquals(STOPPED_BY_SIGTERM, node.awaitExit(), node::text);
+            assertTrue(node.lines().stream().noneMatch(line -> line.contains("[warning]")
+                    || line.startsWith("WARNING")), node::text);
         }
     }
 
