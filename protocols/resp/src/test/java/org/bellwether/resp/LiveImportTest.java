@@ -22,6 +22,7 @@ import org.bellwether.archive.resp.RedisUrl;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.archive.resp.SnapshotRequest;
 import org.bellwether.store.KeySelection;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,6 +103,18 @@ class LiveImportTest {
         assertSameKeys();
         assertTrue(source.say("RPUSH list d").toString().startsWith("-READONLY"));
         assertEquals(4L, cluster.say("RPUSH list d"));
+    }
+
+    @Test
+    void aGroupThatReadsDuringTheImportKeepsItsLag() throws Exception {
+        source.sayAll("XADD jobs 1-1 f v; XADD jobs 2-1 f v; XADD jobs 3-1 f v; XADD jobs 4-1 f v;"
+                + " XGROUP CREATE jobs g 0; XREADGROUP GROUP g c COUNT 1 STREAMS jobs >");
+        try (var live = new LiveImport(redisSource(), options(), QUIET)) {
+            Await.until("the snapshot", () -> cluster.say("EXISTS jobs").equals(1L));
+            source.say("XREADGROUP GROUP g c COUNT 2 STREAMS jobs >");
+            live.finish(true);
+        }
+        assertEquals(source.say("XINFO GROUPS jobs"), cluster.say("XINFO GROUPS jobs"));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.bellwether.redis.stream;
 
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.stream.ConsumerGroup.Consumer;
@@ -46,7 +47,10 @@ final class Claiming {
         var lastId = claiming.parseOptions(5 + ids.size());
         claiming.see(group);
         if (lastId.isAfter(group.lastId())) {
-            group.setPosition(lastId, group.entriesRead());
+            if (claiming.isReplicatedRead(ids, lastId) && !group.stream().isReplayOfVersion4())
+                group.advanceTo(lastId);
+            else
+                group.setPosition(lastId, group.entriesRead());
             group.save();
             claiming.hasChanged = true;
         }
@@ -54,6 +58,12 @@ final class Claiming {
             claiming.claim(group, id, group.delivery(id));
         call.reply().insertArray(0, claiming.claimed);
         if (!claiming.hasChanged && !group.stream().isReplayOfVersion4()) call.keepContents();
+    }
+
+    /// Redis replicates each entry of an `XREADGROUP` in this form, and 7.0 sends no count of the
+    /// entries read. An import would leave the group's lag too high.
+    private boolean isReplicatedRead(List<StreamId> ids, StreamId lastId) {
+        return forces && repliesIdsOnly && ids.equals(List.of(lastId));
     }
 
     private void see(ConsumerGroup group) {
