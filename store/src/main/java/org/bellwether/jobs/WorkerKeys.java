@@ -18,7 +18,7 @@ public final class WorkerKeys {
             "rq:worker*", "rq:wip:*", "rq:execution*", "rq:finished:*", "rq:failed:*",
             "rq:results:*", "rq:scheduler*", "rq:clean_registries:*", "rq:queue:*:intermediate*",
             // Huey.
-            "huey.results.*",
+            "huey.results.*", "huey.schedule.*",
             // BullMQ under any prefix, and bee-queue.
             "*:stalled", "*:stalled-check", "bull:*:lock", "bq:*:stalling", "bq:*:stallBlock",
             // Resque and node-resque.

@@ -76,7 +76,8 @@ class JobReserveTest {
             "HSET host:7:fcf06b473edc:work thread job",
             "RPUSH queue:default {\"jid\":\"a\"}", "HSET shop_unacked tag job",
             "SET celery-task-meta-1 result", "HSET rq:worker:w state busy",
-            "HSET huey.results.jobs id result", "SET bull:mail:7:lock token",
+            "HSET huey.results.jobs id result", "ZADD huey.schedule.jobs 1 compressed",
+            "SET bull:mail:7:lock token",
             "SET resque:worker:w job", "RPOPLPUSH jobs running",
             "HSET dramatiq:default.msgs id {\"options\":{\"retries\":1}}"})
     void aWorkersWriteIsAdmitted(String line) {
@@ -144,7 +145,7 @@ class JobReserveTest {
 
         assertFalse(isRefused("LPUSH", "queue:default", "{\"jid\":\"a\",\"enqueued_at\":1}"));
         assertFalse(isRefused("LPUSH", "queue:default", "{\"jid\":\"b\",\"enqueued_at\":1}"));
-        assertFalse(isRefused("ZADD", "huey.schedule.jobs", "1", PICKLE + "second try"));
+        assertFalse(isRefused("LPUSH", "huey.redis.jobs", PICKLE + "second try"));
         assertFalse(isRefused("HSET", "rq:job:id-1", "status", "started"));
         assertTrue(isRefused("LPUSH", "queue:default", "{\"jid\":\"c\"}"));
     }
