@@ -3,7 +3,6 @@ package org.bellwether.archive.exporting;
 import java.io.IOException;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.keyspace.TraitsRow;
@@ -30,7 +29,7 @@ public final class RdbSnapshot {
 
     @FunctionalInterface
     private interface LeasedKeys {
-        void visit(Bytes key, RawValue value, LeaseRow lease);
+        void visit(int database, Bytes key, RawValue value, LeaseRow lease);
     }
 
     RdbSnapshot(Moment moment, KeySelection keys) {
@@ -45,12 +44,14 @@ public final class RdbSnapshot {
         long[] leased = {0};
         var moment = new Moment(new KeyView(tables, keyspace.catalog()), keyspace,
                 new WrittenRows(0), List.of());
-        new RdbSnapshot(moment, keys).writeWithoutClients(file, (_, _, _) -> leased[0]++);
+        new RdbSnapshot(moment, keys).writeWithoutClients(file, (_, _, _, _) -> leased[0]++);
         return leased[0];
     }
 
-    public Revision revision() {
-        return moment.keyspace().revision();
+    /// Returns the revision from which changes count for the next save. The file undoes unconfirmed
+    /// pops, whose confirmation takes no revision, so they count as one change.
+    public long savedRevision() {
+        return moment.keyspace().revision().number() - Math.min(1, moment.catalog().kept().pops());
     }
 
     /// Returns the format, or the oldest later one that keeps all functions and TTLs.
@@ -72,8 +73,8 @@ public final class RdbSnapshot {
         // The date of the last entry can be old, and this node's clock slow.
         long nowMillis = Math.max(moment.keyspace().now().clockMillis(),
                 System.currentTimeMillis());
-        writeWithoutClients(file, (key, value, lease) -> {
-            file.writeKey(0, key, value, nowMillis + lease.ttlMillis());
+        writeWithoutClients(file, (database, key, value, lease) -> {
+            file.writeKey(database, key, value, nowMillis + lease.ttlMillis());
             file.omit(RdbOmission.LEASES, 1);
         });
     }
@@ -92,12 +93,12 @@ public final class RdbSnapshot {
         var queues = new ReturnedQueues(moment.keyspace(), keys);
         for (int database : keys.databases()) {
             moment.forEach(new KeySelection(keys.prefix(), database), (_, key, value) -> {
-                var lease = database == 0 ? TraitsRow.leaseOf(moment.keyspace(), key) : null;
                 if (queues.replaces(database, key)) return;
+                var lease = TraitsRow.leaseOf(moment.keyspace(), database, key);
                 if (lease == null)
                     file.writeKey(database, key, value);
                 else
-                    leased.visit(key, value, lease);
+                    leased.visit(database, key, value, lease);
             });
             queues.writeTo(file, database);
         }

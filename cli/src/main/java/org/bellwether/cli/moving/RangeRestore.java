@@ -61,6 +61,10 @@ public final class RangeRestore {
                 System.out.println("%,d streams forget the messages of XADD IDMP"
                         .formatted(found.forgetfulStreams()));
             }
+            if (found.returnedPops() > 0) {
+                System.out.println("the jobs of %,d unconfirmed pops return, and may run twice"
+                        .formatted(found.returnedPops()));
+            }
             try (var data = SavedData.ofRestore(found.file(), found.lastEntry().index())) {
                 ImportOutput.run(output -> FileImport.load(data, false, false, options, output));
             }

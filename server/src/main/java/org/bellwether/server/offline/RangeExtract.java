@@ -25,8 +25,9 @@ import org.bellwether.store.KeySelection;
 ///
 /// @param leasedKeys the number of keys that were left out because they had a lease
 /// @param forgetfulStreams the number of streams that lack their memory of messages
+/// @param returnedPops the number of unconfirmed pops whose jobs are back in their queues
 public record RangeExtract(Path file, ArchiveEnd lastEntry, long leasedKeys,
-        long forgetfulStreams) {
+        long forgetfulStreams, long returnedPops) {
     /// The log names blocks and rows of all keys, so the whole backup is restored first.
     ///
     /// @param dir      an empty directory for the file, and meanwhile for all data
@@ -65,7 +66,8 @@ public record RangeExtract(Path file, ArchiveEnd lastEntry, long leasedKeys,
             });
             long leased = RdbSnapshot.writeUnleased(view, keys, rdb);
             rdb.finish();
-            return new RangeExtract(file, last, leased, rdb.omitted(RdbOmission.MESSAGES));
+            return new RangeExtract(file, last, leased, rdb.omitted(RdbOmission.MESSAGES),
+                    rdb.omitted(RdbOmission.KEPT_POPS));
         }
     }
 

@@ -57,7 +57,7 @@ public final class DumpWriter {
         long dataBytes = usage == null ? 0 : usage.bytes();
         return Objects.requireNonNull(node.exports()).withSnapshot(functions,
                 snapshot -> file.replace(new DumpFile.Save(snapshot,
-                        new SaveMark(cluster, snapshot.revision().number(), isRequested),
+                        new SaveMark(cluster, snapshot.savedRevision(), isRequested),
                         format, dataBytes, isCancelled)));
     }
 

@@ -29,10 +29,10 @@ public record TraitsRow(Traits traits, long serial, int number) {
         return row != null && row.serial != 0;
     }
 
-    /// Returns the lease of a key of database 0; null if it has none.
-    public static @Nullable LeaseRow leaseOf(Keyspace keyspace, Bytes key) {
+    /// Returns the lease of a key; null if it has none.
+    public static @Nullable LeaseRow leaseOf(Keyspace keyspace, int database, Bytes key) {
         if (keyspace.catalog().coordination.leases() == 0) return null;
-        var row = find(keyspace, keyspace.catalog().rowKey(0, key));
+        var row = find(keyspace, keyspace.catalog().rowKey(database, key));
         return row == null || row.serial == 0 ? null : LeaseRow.find(keyspace, row.traits.lease());
     }
 

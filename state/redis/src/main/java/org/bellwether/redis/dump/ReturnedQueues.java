@@ -58,8 +58,8 @@ public final class ReturnedQueues {
     private void add(PopId pop) {
         boolean returns = false;
         for (var part : partsOf(pop, false)) {
-            if (part.origin() == Origin.MOVED && !leavesIntermediateList(part)) continue;
             if (!isWanted(part.key())) continue;
+            if (part.origin() == Origin.MOVED && !leavesIntermediateList(part)) continue;
             var ofQueue = queues.computeIfAbsent(part.key(),
                     _ -> new Queue(part.origin().type(), part.deadline())).pops;
             if (ofQueue.isEmpty() || !ofQueue.getLast().equals(pop)) ofQueue.add(pop);
@@ -95,7 +95,7 @@ public final class ReturnedQueues {
 
     public void writeTo(RdbFileWriter file, int database) {
         queues.forEach((key, queue) -> {
-            if (key.database() != database || !isWanted(key)) return;
+            if (key.database() != database) return;
             var stored = storedAt(key);
             if (stored != null && stored.type() != queue.type) {
                 // A write of another type discards the pops, unless the tables are wrong.
