@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -107,8 +108,16 @@ class OneServerTest extends OnRedisCluster {
         var publisher = at(0);
         var listener = at(1);
         for (int i = 0; i < 50; i++) {
-            say(listener, "SUBSCRIBE news" + i);
-            assertEquals(List.of("news" + i, 1L), say(publisher, "PUBSUB NUMSUB news" + i));
+            var channel = "news" + i;
+            Await.Condition<RuntimeException> isCounted = () -> say(publisher,
+                    "PUBSUB NUMSUB " + channel)
+                    .equals(List.of(channel, 1L));
+            long began = System.nanoTime();
+            say(listener, "SUBSCRIBE " + channel);
+            // The reply waits only so long for a node that a busy machine has stalled (ADR 24).
+            if (System.nanoTime() - began >= Duration.ofMillis(500).toNanos())
+                Await.until(channel, isCounted);
+            assertTrue(isCounted.holds(), channel);
         }
         say(at(2), "PSUBSCRIBE news4?");
         var sharded = at(2);
