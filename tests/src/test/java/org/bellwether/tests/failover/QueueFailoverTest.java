@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The figures of `docs/failover-results.md`. `CONTRIBUTING.md` lists the options.
+/// The figures of `docs/failover-results.md`. `.ci/parts` lists the options.
 @Tag("long")
 @Timeout(3_600)
 class QueueFailoverTest {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// All kinds of applications share one secure cluster, while its nodes fail one by one. The seed fixes
-/// the faults and the choices of each client, but not their timing. `CONTRIBUTING.md` lists the options.
+/// the faults and the choices of each client, but not their timing. `.ci/parts` lists the options.
 @Tag("long")
 @Timeout(value = 2, unit = TimeUnit.DAYS)
 class EverythingAtOnceTest {
