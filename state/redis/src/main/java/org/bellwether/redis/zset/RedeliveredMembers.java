@@ -1,7 +1,6 @@
 package org.bellwether.redis.zset;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.call.SortedSetLayout;
 import org.bellwether.machine.scope.CommandScope;
