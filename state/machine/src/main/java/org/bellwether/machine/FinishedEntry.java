@@ -18,8 +18,12 @@ public record FinishedEntry(CommitMetadata before, RowChanges rows, Catalog cata
     public static FinishedEntry of(CommitMetadata before, ChangedKeyspace keyspace, int nextVersion,
             boolean isTick) {
         var rows = keyspace.finish(before.appliedIndex() + 1, nextVersion, isTick);
-        return new FinishedEntry(before, rows, keyspace.catalog(), keyspace.notifier(),
-                keyspace.removed(), keyspace.expiredKeys(), keyspace.changingCommands());
+        // A leader executes the next writes on this catalog, before it has applied the entry.
+        var catalog = nextVersion == before.version()
+                ? keyspace.catalog()
+                : keyspace.catalog().upgradedTo(nextVersion);
+        return new FinishedEntry(before, rows, catalog, keyspace.notifier(), keyspace.removed(),
+                keyspace.expiredKeys(), keyspace.changingCommands());
     }
 
     /// See [RowStorage#prepare].

@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Setting;
@@ -40,6 +42,29 @@ class RedeliveryDefaultTest {
         upgrade();
         assertTrue(isOn());
         assertEquals(List.of("no", "yes"), told);
+    }
+
+    /// A leader under load executes writes before it has applied the upgrade.
+    @Test
+    void aWriteOnTheLayerOfTheUpgradeHasItOn_andLeavesItOn() {
+        var leader = node.leader;
+        var layers = new Layers(leader.machine, leader.tables);
+        layers.add(leader.machine.layerOf(layers,
+                Payload.upgrade(RulesVersion.V10, new Stamp(1, 1))));
+        boolean isOnForTheWrite = layers.catalog().queues().isAuto();
+        var write = leader.open(LeadingMachine.START_MILLIS, layers);
+        write.perform(new Command.Put(Bytes.utf8("k"), Bytes.EMPTY), (_, _) -> Bytes.EMPTY)
+                .orThrow();
+        layers.add(requireNonNull(write.finish().layer()));
+
+        for (int i = 0; i < 2; i++) {
+            assertTrue(leader.machine.commitLayer(leader.tables.appliedIndex() + 1,
+                    layers.oldest()));
+            assertTrue(layers.removeOldest());
+        }
+
+        assertTrue(isOn());
+        assertTrue(isOnForTheWrite);
     }
 
     @ParameterizedTest

@@ -135,7 +135,7 @@ class RollingUpgradeTest {
     }
 
     @Test
-    void clusterOfThePreviousVersionIsFinalized() {
+    void clusterOfThePreviousVersionIsFinalized() throws InterruptedException {
         create(PREVIOUS);
         var application = new CoordinatingApplication(node -> address(node, 0));
         for (int node : NODES)
@@ -143,10 +143,31 @@ class RollingUpgradeTest {
         Await.until("the announcement", () -> status().contains("or it happens at"));
         NODES.forEach(application::writeAndCheck);
 
-        upgrade();
+        upgradeWhileClientsWrite();
         NODES.forEach(this::checkKeys);
         NODES.forEach(application::writeAndCheck);
+        for (int node : NODES) {
+            ask(node, client -> assertEquals(Map.of("redeliver-auto", "yes"),
+                    client.configGet("redeliver-auto"), "n" + node));
+        }
         Typed.run(Exit.OK, "verify", "--node", http(1), "--timeout", "30s");
+    }
+
+    /// The leader then executes writes behind the upgrade's entry, before it has applied that.
+    private void upgradeWhileClientsWrite() throws InterruptedException {
+        var acknowledged = new ConcurrentSkipListSet<String>();
+        var writes = new AtomicBoolean(true);
+        var writers = Stream.generate(() -> Thread.ofPlatform().daemon()
+                .start(() -> write(new AtomicReference<>(Credentials.NONE), acknowledged, writes)))
+                .limit(8).toList();
+        try {
+            Await.until("some writes", () -> acknowledged.size() > 20);
+            upgrade();
+        } finally {
+            writes.set(false);
+        }
+        for (var writer : writers)
+            writer.join();
     }
 
     /// Node 1 keeps the previous release, first as the leader and then as a replica.

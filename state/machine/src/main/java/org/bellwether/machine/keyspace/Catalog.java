@@ -129,7 +129,10 @@ public final class Catalog {
     }
 
     Catalog copy() {
-        var copy = new Catalog(version, configuration);
+        return copyInto(new Catalog(version, configuration));
+    }
+
+    private Catalog copyInto(Catalog copy) {
         System.arraycopy(spaces, 0, copy.spaces, 0, spaces.length);
         System.arraycopy(keys, 0, copy.keys, 0, keys.length);
         copy.nextSpace = nextSpace;
@@ -142,6 +145,14 @@ public final class Catalog {
         copy.histories = histories;
         copy.kept = kept;
         return copy;
+    }
+
+    /// Returns this catalog with the defaults of a later version. One without [#hasSpaces] must be
+    /// read again instead.
+    public Catalog upgradedTo(int newVersion) {
+        return hasSpaces()
+                ? copyInto(new Catalog(newVersion, Configuration.of(newVersion, storedSettings())))
+                : this;
     }
 
     private boolean hasSettings() {
