@@ -33,20 +33,22 @@ import org.junit.jupiter.api.Test;
 /// behaviour needs a new version. `src/test/rules/README.md` says how a log is recorded.
 class RecordedLogTest {
     private static final int FIRST_RECORDED_VERSION = 4;
-    private static final int LAST_RELEASED_VERSION = RulesVersion.V9;
+    private static final int LAST_RECORDED_VERSION = RulesVersion.V10;
     /// A restart shows that the program also reads the rows of that version.
     private static final int ENTRIES_PER_RESTART = 10;
     private static final List<Recording> RECORDINGS = new ArrayList<>();
 
     @BeforeAll
     static void read() throws IOException {
-        for (int version = FIRST_RECORDED_VERSION; version <= LAST_RELEASED_VERSION; version++)
+        for (int version = FIRST_RECORDED_VERSION; version <= LAST_RECORDED_VERSION; version++)
             RECORDINGS.add(Recording.read("version-" + version));
         for (var name : List.of(CoordinationRecorder.LOG, Version6RareCases.LOG,
                 Version7Recorder.COORDINATION_LOG, Version7Recorder.RARE_CASES_LOG,
                 Version8Recorder.COORDINATION_LOG, Version8Recorder.RARE_CASES_LOG,
                 Version8Recorder.STRINGS_LOG, Version9Recorder.COORDINATION_LOG,
-                Version9Recorder.RARE_CASES_LOG, Version9Recorder.MOVES_LOG))
+                Version9Recorder.RARE_CASES_LOG, Version9Recorder.MOVES_LOG,
+                Version10Recorder.COORDINATION_LOG, Version10Recorder.RARE_CASES_LOG,
+                Version10Recorder.MOVES_LOG, Version10Recorder.SIZES_LOG))
             RECORDINGS.add(Recording.read(name));
     }
 
@@ -64,13 +66,13 @@ class RecordedLogTest {
                 assertEquals(entry.effects(), effects(machine, entry),
                         () -> "The first entry that differs from " + recording.commit() + " is\n"
                                 + entry.source() + "\n");
-                if (machine.metadata().version() >= LAST_RELEASED_VERSION)
+                if (machine.metadata().version() >= LAST_RECORDED_VERSION)
                     forms.add(entry.payload(), machine.rows());
                 if (machine.metadata().appliedIndex() % ENTRIES_PER_RESTART == 0) machine.restart();
             }
         }
         assertEquals(Set.of(), forms.missing(),
-                "these are in no recorded log of version " + LAST_RELEASED_VERSION + " or later");
+                "these are in no recorded log of version " + LAST_RECORDED_VERSION + " or later");
     }
 
     private static String effects(ObservedMachine machine, Recording.Entry entry) {
@@ -121,6 +123,8 @@ class RecordedLogTest {
                 inHex(Version8Encodings.record()));
         assertIterableEquals(inHex(Recording.read(Version9Recorder.ENCODINGS).entries()),
                 inHex(Version9Recorder.recordEncodings()));
+        assertIterableEquals(inHex(Recording.read(Version10Recorder.ENCODINGS).entries()),
+                inHex(Version10Recorder.recordEncodings()));
     }
 
     private static List<String> inHex(List<Recording.Entry> samples) {

@@ -53,7 +53,7 @@ final class Version9Recorder {
                 Version6Recorder.recordUnder(RulesVersion.V9));
         Version6Recorder.write(args, RARE_CASES_LOG,
                 Version6RareCases.recordUnder(RulesVersion.V9));
-        Version6Recorder.write(args, MOVES_LOG, new Version9Recorder().recordMoves());
+        Version6Recorder.write(args, MOVES_LOG, recordUnder(RulesVersion.V9));
         Version6Recorder.write(args, ENCODINGS, recordEncodings());
     }
 
@@ -71,8 +71,13 @@ final class Version9Recorder {
         return samples.entries();
     }
 
-    private List<Recording.Entry> recordMoves() {
-        leader.appendMarker(Payload.upgrade(RulesVersion.V9, nextStamp()));
+    /// Returns the log of RQ's moves.
+    static List<Recording.Entry> recordUnder(int version) {
+        return new Version9Recorder().recordMoves(version);
+    }
+
+    private List<Recording.Entry> recordMoves(int version) {
+        leader.appendMarker(Payload.upgrade(version, nextStamp()));
         write("settings", new SettingsEdit(
                 Map.of(Setting.REDELIVER_AUTO, "yes", Setting.ALLOW_REDIS_CONF, "yes")));
         for (int job = 0; job < 100; job++) {
