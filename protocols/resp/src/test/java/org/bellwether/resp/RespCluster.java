@@ -101,11 +101,11 @@ final class RespCluster implements AutoCloseable {
         return List.of(cluster.leader(), cluster.replica());
     }
 
-    /// Returns a client that is closed with the cluster.
     Address addressOf(RunningNode node) {
         return Objects.requireNonNull(addresses.get(node));
     }
 
+    /// Returns a client that is closed with the cluster.
     RespClient connect(RunningNode node) throws IOException {
         clients.add(new RespClient(addressOf(node)));
         return clients.getLast();

@@ -29,15 +29,15 @@ final class ExportedQueues implements RdbFileReader.Visitor {
     private final Map<RdbKey, List<String>> elements = new HashMap<>();
     private boolean isSet;
 
-    static Map<RdbKey, List<String>> of(Storage tables) {
+    static Map<RdbKey, List<String>> of(Storage tables, KeySelection range) {
         var bytes = new ByteArrayOutputStream();
         var file = new RdbFileWriter(RdbFormat.REDIS_7_0, bytes::writeBytes);
         try (var view = tables.view()) {
             var keyspace = new ViewKeyspace(view);
             var keys = new KeyView(view, keyspace.catalog());
-            var queues = new ReturnedQueues(keyspace, KeySelection.ALL);
-            for (int database : KeySelection.ALL.databases()) {
-                keys.scanAll(database, Bytes.EMPTY, Bytes.EMPTY, (key, row) -> {
+            var queues = new ReturnedQueues(keyspace, range);
+            for (int database : range.databases()) {
+                keys.scanAll(database, range.prefix(), Bytes.EMPTY, (key, row) -> {
                     if (!queues.replaces(database, key) && !keyspace.now().isPast(row.expires()))
                         file.writeKey(database, key, RawValue.of(keyspace, row));
                     return true;

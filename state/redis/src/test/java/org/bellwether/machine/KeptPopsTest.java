@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.machine.keyspace.KeptPops;
@@ -12,6 +13,7 @@ import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.redis.Calls;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.store.KeySelection;
 import org.bellwether.store.NodeLimits;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,6 +87,17 @@ class KeptPopsTest {
                 + "; RETURN").replace("#", "rq:queue:q"));
         assertEquals(queued, elements(0, "rq:queue:q"));
         assertEquals(intermediate, elements(0, "rq:queue:q:intermediate"));
+    }
+
+    @Test
+    void anExportWithoutTheQueueOfRqKeepsTheJobInItsIntermediateList() {
+        machine.write(new SettingsEdit(Map.of(Setting.REDELIVER_AUTO, "yes"))).orThrow();
+        machine.play("RPUSH rq:queue:q a b; LMOVE rq:queue:q rq:queue:q:intermediate LEFT RIGHT");
+
+        var exported = ExportedQueues.of(machine.leader.tables,
+                new KeySelection(Bytes.utf8("rq:queue:q:"), 0));
+
+        assertEquals(List.of(List.of("a")), List.copyOf(exported.values()));
     }
 
     @Test

@@ -27,6 +27,7 @@ import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.store.Draft;
+import org.bellwether.store.KeySelection;
 
 /// A leader with redelivery for the keys that begin with `q`, which plays lines of commands.
 final class QueueMachine {
@@ -118,9 +119,9 @@ final class QueueMachine {
     private void returnPops() {
         // Like the return, this advances the clock of the tables.
         write(PopRelease.CONFIRM_POPS.of(List.of(new PopId(NODE, -1)))).orThrow();
-        var exported = ExportedQueues.of(leader.tables);
+        var exported = ExportedQueues.of(leader.tables, KeySelection.ALL);
         write(PopRelease.RETURN_POPS.of(pops)).orThrow();
-        assertEquals(exported, ExportedQueues.of(leader.tables));
+        assertEquals(exported, ExportedQueues.of(leader.tables, KeySelection.ALL));
     }
 
     /// Returns the strings and numbers in the reply to a read.

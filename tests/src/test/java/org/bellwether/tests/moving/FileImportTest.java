@@ -462,17 +462,20 @@ class FileImportTest {
         }
     }
 
-    @Test
-    void anExportedKeyEndsWithTheTtlOfItsLease() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void anExportedKeyEndsWithTheTtlOfItsLease(int database) throws Exception {
         var lease = TestHttp.once(TestHttp.request("POST", cluster.http, "/v1/leases?ttl=600s"))
                 .body().split("\"", -1)[3];
         TestHttp.once(TestHttp.request("PUT", cluster.http, "/v1/kv/lock?lease=" + lease, "mine"));
-        var file = dir.resolve("leased.rdb");
+        node.swapDB(0, database);
+        var file = dir.resolve("leased" + database + ".rdb");
         assertTrue(cluster.run(Exit.OK, "export", file).contains("1 keys expire"));
         TestHttp.once(TestHttp.request("DELETE", cluster.http, "/v1/leases/" + lease));
 
         load(Exit.OK, file);
 
+        node.swapDB(0, database);
         long ttl = node.ttl("lock");
         assertTrue(ttl > 0 && ttl <= 601, () -> "TTL " + ttl);
         assertEquals(-1, node.ttl("old"));
