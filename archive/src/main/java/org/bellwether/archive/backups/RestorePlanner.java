@@ -2,6 +2,7 @@ package org.bellwether.archive.backups;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,14 +12,13 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.bellwether.archive.backups.MomentSearch.Place;
 import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.ArchiveObject;
 import org.bellwether.archive.backups.format.ClusterArchive;
-import org.bellwether.archive.backups.format.ClusterArchive.Defect;
-import org.bellwether.archive.backups.format.CorruptObjectException;
+import org.bellwether.archive.backups.format.Defect;
 import org.bellwether.archive.backups.format.LogPart;
-import org.bellwether.archive.backups.format.WrongKeyException;
 import org.bellwether.raft.Entry;
 import org.bellwether.storage.TableFormat;
 import org.jspecify.annotations.Nullable;
@@ -87,13 +87,17 @@ final class RestorePlanner {
 
     /// Reads the part twice unless it is known to be intact, because its checksum comes last.
     private boolean readDates(LogPart part, LongConsumer dates) throws IOException {
-        var defect = intact.contains(part) ? null : archive.defectOf(part);
+        var found = LongStream.builder();
+        var defect = Defect.foundBy(() -> {
+            if (!intact.contains(part)) archive.verify(part);
+            archive.read(part, entry -> found.add(dateOf(entry)));
+        });
         if (defect != null) {
             if (undatable.size() < UNREADABLE_MAX) undatable.put(part, defect);
             return false;
         }
         markIntact(part);
-        archive.read(part, entry -> dates.accept(dateOf(entry)));
+        found.build().forEachOrdered(dates);
         return true;
     }
 
@@ -123,11 +127,10 @@ final class RestorePlanner {
         while (true) {
             var chain = target.isExact() ? usable().chainTo(target.index()) : null;
             if (chain == null) throw new IOException(explainFailure());
-            try {
-                return new Plan(chain, archive.headOf(chain.base()));
-            } catch (CorruptObjectException | WrongKeyException unreadable) {
-                avoid(chain.base(), Defect.of(unreadable));
-            }
+            var heads = new ArrayList<TableFormat.Head>();
+            var defect = Defect.foundBy(() -> heads.add(archive.headOf(chain.base())));
+            if (defect == null) return new Plan(chain, heads.getFirst());
+            avoid(chain.base(), defect);
         }
     }
 
@@ -187,7 +190,7 @@ final class RestorePlanner {
 
     /// The right key comes before the advice of an earlier time, which gives up writes.
     private String explain(Defect defect) throws IOException {
-        if (!defect.needsOtherKey()) return defect.message() + "\n" + advice();
+        if (defect.kind() != Defect.Kind.OTHER_KEY) return defect.message() + "\n" + advice();
         return defect.message() + "\nrestore with the --key-file of that time, "
                 + RestorePoint.NO_KEY_ADVICE + "\nif you cannot: " + advice();
     }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.bellwether.archive.backups.format.CorruptObjectException;
 import org.bellwether.archive.backups.format.FullBackup;
 import org.bellwether.archive.backups.format.LogPart;
 import org.bellwether.archive.backups.store.ArchiveLocation;
+import org.bellwether.archive.backups.store.MissingObjectException;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.storage.MemoryStorage;
@@ -51,6 +53,9 @@ class RestorePointTest {
     /// The entries whose dates are wrong.
     private final Map<Long, Long> wrongDates = new HashMap<>();
 
+    /// The objects that are deleted after the listing, when the first date is read.
+    private final List<ArchiveObject> surplus = new ArrayList<>();
+
     enum Loss {
         DELETED, EMPTIED, TRUNCATED
     }
@@ -61,11 +66,15 @@ class RestorePointTest {
 
     @BeforeEach
     void upload() throws IOException {
+        upload(List.of(OLDER, NEWER), LOG);
+    }
+
+    private void upload(List<FullBackup> backups, List<LogPart> log) throws IOException {
         try (var objects = new ArchiveLocation.Directory(dir).open();
                 var storage = new MemoryStorage();
                 var view = storage.view()) {
             var archive = new ClusterArchive(objects, CLUSTER, null);
-            for (var backup : List.of(OLDER, NEWER)) {
+            for (var backup : backups) {
                 var encoder = new TableFormat.Encoder(new TableFormat.Head(
                         storage.metadata().withAppliedIndex(backup.index()), Bytes.EMPTY), view);
                 archive.add(backup, out -> {
@@ -75,7 +84,7 @@ class RestorePointTest {
             }
             EntrySource entries = index -> List
                     .of(Entry.of(new Position(1, index), Entry.Kind.COMMANDS, new byte[1]));
-            for (var part : LOG)
+            for (var part : log)
                 archive.add(part, sink -> entries.copy(part, sink));
         }
     }
@@ -121,6 +130,25 @@ class RestorePointTest {
         lose(LOG.getLast(), Loss.DELETED);
         lose(part(7, 8), loss);
         assertRefused(null, "--at 1970-01-01T00:00:06Z");
+    }
+
+    @Test
+    void retentionMayDeleteOlderObjectsDuringTheSearch() throws IOException {
+        upload(List.of(new FullBackup(8, 8_000, 0, 0)), List.of());
+        surplus.addAll(List.of(OLDER, NEWER, part(2, 3), part(3, 6), part(7, 8)));
+        assertEquals("8 9", restore(Instant.ofEpochSecond(9)));
+    }
+
+    @Test
+    void neededLogThatIsDeletedDuringTheSearchIsRefusedWithATimeThatWorks() {
+        surplus.add(part(7, 8));
+        assertRefused(Instant.ofEpochSecond(9), "--at 1970-01-01T00:00:06Z");
+    }
+
+    @Test
+    void olderBackupReplacesOneThatIsDeletedDuringTheSearch() throws IOException {
+        surplus.add(NEWER);
+        assertEquals("1 2 3 4 5 6", restore(Instant.ofEpochSecond(6)));
     }
 
     @Test
@@ -191,6 +219,9 @@ class RestorePointTest {
     }
 
     private long dateOf(Entry entry) {
+        while (!surplus.isEmpty())
+            assertTrue(
+                    dir.resolve(CLUSTER.toString(), surplus.removeLast().name()).toFile().delete());
         return entry.index() == undated
                 ? 0
                 : wrongDates.getOrDefault(entry.index(), 1_000 * entry.index());
@@ -206,7 +237,7 @@ class RestorePointTest {
                     point.readRows((_, _) -> {});
                     point.readEntries(entry -> indexes.append(' ').append(entry.index()));
                     return indexes.toString();
-                } catch (CorruptObjectException corrupt) {
+                } catch (CorruptObjectException | MissingObjectException unreadable) {
                     assertTrue(point.avoidUnreadable());
                 }
             }

@@ -14,6 +14,7 @@ import org.bellwether.archive.backups.format.ArchiveKey;
 import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.ArchiveObject;
 import org.bellwether.archive.backups.format.ClusterArchive;
+import org.bellwether.archive.backups.format.Defect;
 import org.bellwether.archive.backups.store.ObjectStore;
 
 /// Finds out which objects of a cluster's backups are intact, and with which key. Until
@@ -27,6 +28,8 @@ final class ArchiveVerification {
     private final Map<String, Integer> readerOf = new HashMap<>();
     private final Set<String> unreadable = new HashSet<>();
     private final Set<String> corrupt = new HashSet<>();
+    /// Those that have gone since the listing. They count as if it had lacked them.
+    private final Set<String> deleted = new HashSet<>();
     /// Consecutive objects mostly share their key, and each wrong attempt costs a request.
     private int lastReader;
 
@@ -45,8 +48,10 @@ final class ArchiveVerification {
         objects.addAll(listing.parts());
         for (var object : objects)
             read(object);
-        System.out.println(
-                "verified: %d objects, %d unreadable".formatted(objects.size(), unreadable.size()));
+        System.out.println("verified: %d objects, %d unreadable"
+                .formatted(objects.size() - deleted.size(), unreadable.size()));
+        if (!deleted.isEmpty())
+            System.out.println("deleted meanwhile: " + deleted.size() + " objects");
         long unencrypted = readerOf.values().stream().filter(reader -> reader == keys).count();
         if (keys > 0 && unencrypted > 0)
             System.out.println("not encrypted: " + unencrypted + " objects");
@@ -62,8 +67,12 @@ final class ArchiveVerification {
                 lastReader = reader;
                 return;
             }
-            if (!defect.needsOtherKey()) corrupt.add(object.name());
-            if (!defect.needsOtherKey() || reader == 0) message = defect.message();
+            if (defect.kind() == Defect.Kind.DELETED) {
+                deleted.add(object.name());
+                return;
+            }
+            if (defect.kind() == Defect.Kind.CORRUPT) corrupt.add(object.name());
+            if (defect.kind() == Defect.Kind.CORRUPT || reader == 0) message = defect.message();
         }
         System.out.println(message);
         unreadable.add(object.name());
@@ -72,7 +81,7 @@ final class ArchiveVerification {
     /// Prints the restorable time ranges and the gaps.
     void printRanges() {
         var byKey = IntStream.range(0, readers.size()).mapToObj(this::readableBy).toList();
-        boolean hasStepBack = listing.forRestore(Set.of()).hasStepBack();
+        boolean hasStepBack = remaining().hasStepBack();
         byKey.stream().flatMap(readable -> readable.spans().stream())
                 .sorted(Comparator.comparingLong(ArchiveListing.Span::firstIndex))
                 .forEach(span -> System.out.println("can be restored: " + span + (hasStepBack
@@ -91,7 +100,11 @@ final class ArchiveVerification {
         readerOf.forEach((name, itsReader) -> {
             if (itsReader != reader) without.add(name);
         });
-        return listing.forRestore(without);
+        return remaining().forRestore(without);
+    }
+
+    private ArchiveListing remaining() {
+        return listing.forRestore(deleted);
     }
 
     boolean hasCorruptObjects() {
@@ -104,7 +117,7 @@ final class ArchiveVerification {
 
     /// Whether the newest state needs an object that is missing or corrupt.
     boolean isNewestLost() {
-        return listing.forRestore(corrupt).chainTo(ArchiveListing.NEWEST) == null;
+        return remaining().forRestore(corrupt).chainTo(ArchiveListing.NEWEST) == null;
     }
 
     /// Whether one of the given keys restores the newest state. Unencrypted objects count only if

@@ -52,16 +52,6 @@ public final class ClusterArchive {
         void writeTo(T content) throws IOException;
     }
 
-    /// The reason why an object is unreadable.
-    ///
-    /// @param needsOtherKey whether it needs another key or none; otherwise it is corrupt
-    public record Defect(String message, boolean needsOtherKey) {
-        public static Defect of(IOException unreadable) {
-            return new Defect(String.valueOf(unreadable.getMessage()),
-                    unreadable instanceof WrongKeyException);
-        }
-    }
-
     @FunctionalInterface
     private interface Decoding<T> {
         T run() throws IOException;
@@ -260,14 +250,9 @@ public final class ClusterArchive {
         }
     }
 
-    /// Like [#verify], and returns why the object is corrupt or needs another key; null if it is fine.
+    /// Like [#verify], and returns why the object is unreadable; null if it is fine.
     public @Nullable Defect defectOf(ArchiveObject object) throws IOException {
-        try {
-            verify(object);
-            return null;
-        } catch (CorruptObjectException | WrongKeyException unreadable) {
-            return Defect.of(unreadable);
-        }
+        return Defect.foundBy(() -> verify(object));
     }
 
     /// Reads only the head of a backup.

@@ -46,14 +46,15 @@ final class DirectoryObjects implements ObjectStore {
             return task.run();
         } catch (IOException | DirectoryIteratorException failed) {
             if (!Files.isDirectory(root)) throw noRoot();
-            throw new ObjectStoreException(
-                    "cannot " + action + " " + path + ": " + switch (failed) {
-                        case AccessDeniedException _ -> "permission denied" + describeOwner(path);
-                        case NoSuchFileException _ -> "it does not exist";
-                        case FileSystemException named when named.getReason() != null ->
-                            named.getReason() + ServiceSandbox.adviceOn(named.getReason());
-                        default -> Objects.toString(failed.getMessage(), failed.toString());
-                    });
+            var attempt = "cannot " + action + " " + path + ": ";
+            if (failed instanceof NoSuchFileException)
+                throw new MissingObjectException(attempt + "it does not exist");
+            throw new ObjectStoreException(attempt + switch (failed) {
+                case AccessDeniedException _ -> "permission denied" + describeOwner(path);
+                case FileSystemException named when named.getReason() != null ->
+                    named.getReason() + ServiceSandbox.adviceOn(named.getReason());
+                default -> Objects.toString(failed.getMessage(), failed.toString());
+            });
         }
     }
 

@@ -22,6 +22,7 @@ public interface ObjectStore extends AutoCloseable {
     void list(String directory, String prefix, String after, ObjLongConsumer<String> objects)
             throws IOException;
 
+    /// This call or the stream throws a [MissingObjectException] if the object is absent.
     InputStream open(String directory, String name) throws IOException;
 
     /// Begins an object, which is invisible until it is committed.

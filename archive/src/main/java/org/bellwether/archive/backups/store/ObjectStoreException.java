@@ -5,7 +5,7 @@ import java.io.Serial;
 
 /// A failure of a bucket or a directory, which says nothing about the content of an object. Its message
 /// has no credentials, and it has no cause that could have some.
-public final class ObjectStoreException extends IOException {
+public sealed class ObjectStoreException extends IOException permits MissingObjectException {
     @Serial
     private static final long serialVersionUID = 1;
 

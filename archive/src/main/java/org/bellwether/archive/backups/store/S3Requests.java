@@ -69,8 +69,10 @@ final class S3Requests implements AutoCloseable {
                 if (pauseMillis > 0) listener.onRecovery();
                 return response;
             } catch (SdkException | UncheckedIOException | IllegalArgumentException failed) {
-                var failure = new ObjectStoreException("cannot %s s3://%s/%s: %s"
-                        .formatted(action, bucket, key, clients.explain(failed)));
+                var message = "cannot %s s3://%s/%s: %s".formatted(action, bucket, key,
+                        clients.explain(failed));
+                if (S3Failures.isAbsence(failed)) throw new MissingObjectException(message);
+                var failure = new ObjectStoreException(message);
                 pauseMillis = Math.clamp(2 * pauseMillis, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
                 if (!isWorthRetrying(failed) || System.nanoTime() - beganNanos > RETRY_NANOS_MAX
                         || !listener.onFailure(failure) || !pause(pauseMillis))

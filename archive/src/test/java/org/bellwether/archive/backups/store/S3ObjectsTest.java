@@ -108,6 +108,15 @@ class S3ObjectsTest {
         assertTrue(message.contains(reason), message);
     }
 
+    @Test
+    void aMissingObjectIsToldFromAMissingBucket() {
+        refuse(404, "NoSuchKey");
+        assertThrows(MissingObjectException.class, this::read);
+        refuse(404, "NoSuchBucket");
+        assertEquals(ObjectStoreException.class,
+                assertThrows(IOException.class, this::read).getClass());
+    }
+
     @ParameterizedTest
     @CsvSource({"503,SlowDown", "429,TooManyRequests", "408,Timeout", "500,InternalError",
             "502,BadGateway", "400,RequestTimeout", "409,OperationAborted"})
