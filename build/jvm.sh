@@ -37,7 +37,6 @@ run_maven_on() {
 
 # Always set, whatever flags the user adds: a node without free heap must end, not continue with some of its threads.
 always_flags="-XX:+ExitOnOutOfMemoryError"
-common_flags="-XX:+UseCompactObjectHeaders $always_flags"
 node_flags="$(grep -v '^#' "$(dirname "${BASH_SOURCE[0]}")/node.flags" | tr '\n' ' ')"
 case "$OSTYPE" in linux*) ;; *) node_flags="${node_flags/-XX:+UseTransparentHugePages/}" ;; esac
 
@@ -76,6 +75,10 @@ aot_cache() { # JAR
 
 # The JVM ignores a cache that does not fit, and would print a warning about it.
 aot_quiet="-Xlog:aot=off -Xlog:cds=off"
+
+# For every process but a node. It maps the cache without relocating it, and ignores its profiles, which are those of a node.
+command_flags="-XX:+UseCompactObjectHeaders $always_flags $aot_quiet"
+command_flags+=" -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-AOTReplayTraining"
 
 # For the benchmarks, which start nodes by themselves.
 aot_flags() { # JAR
@@ -186,10 +189,9 @@ run_bell() { # JDK JAR ARGUMENT …
   export BELLWETHER_NODE_FLAGS="${BELLWETHER_NODE_FLAGS:-$node_flags $aot_quiet$user} $always_flags"
 
   # For commands that contact a node: they start fast and use little memory.
-  small="$common_flags $aot_quiet -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx128m"
-  small+=" -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-AOTReplayTraining $user"
+  small="$command_flags -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx128m $user"
   # For commands on a stopped node: its tables may need as much memory here as in the node.
-  large="$common_flags $aot_quiet -XX:+UseG1GC -XX:MaxRAMPercentage=75 $user"
+  large="$command_flags -XX:+UseG1GC -XX:MaxRAMPercentage=75 $user"
 
   case "${1:-}" in
     serve | redis-server | back-to-redis)
@@ -202,7 +204,7 @@ run_bell() { # JDK JAR ARGUMENT …
       BELLWETHER_NODE_FLAGS+=" $(initial_heap_flag $(heap_flag "$jdk" "$jar" --storage rocksdb --config '') $BELLWETHER_NODE_FLAGS)"
       ;;
     # It holds values of 32 MiB, and the names of the keys that it must compare again.
-    import | export) flags="$common_flags $aot_quiet -XX:+UseSerialGC -Xmx512m --sun-misc-unsafe-memory-access=allow $user" ;;
+    import | export) flags="$command_flags -XX:+UseSerialGC -Xmx512m --sun-misc-unsafe-memory-access=allow $user" ;;
     recover | restore | check) flags="$large" ;;
     backup) if [[ " $* " = *" --dir"[\ =]* ]]; then flags="$large"; else flags="$small"; fi ;;
     *)

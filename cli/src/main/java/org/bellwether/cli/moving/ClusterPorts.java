@@ -43,14 +43,15 @@ final class ClusterPorts {
     List<Endpoint> find() {
         var credentials = nodes.login().credentials();
         var trust = credentials.tls();
-        var tls = tlsOf(trust == null ? ClientTls.ofPublicAuthorities() : trust);
         if (url != null) {
             var given = SourceOptions.parse(url);
+            var tls = given.hasTls()
+                    ? tlsOf(trust == null ? ClientTls.ofPublicAuthorities() : trust)
+                    : null;
             var account = given.account().password().isEmpty() && given.hasTls()
                     ? accountsOf(credentials).getFirst()
                     : given.account();
-            return given.hosts().stream()
-                    .map(host -> new Endpoint(host, given.hasTls() ? tls : null, account)).toList();
+            return given.hosts().stream().map(host -> new Endpoint(host, tls, account)).toList();
         }
         var status = status();
         var ports = portsOf(status, ClusterStatus.Row::resp);
@@ -60,6 +61,7 @@ final class ClusterPorts {
         }
         if (!status.hasAuthority() || trust == null)
             return ports.stream().map(it -> new Endpoint(it, null, Endpoint.Account.NONE)).toList();
+        var tls = tlsOf(trust);
         var account = acceptedAccount(ports.getFirst(), tls, accountsOf(credentials));
         return ports.stream().map(it -> new Endpoint(it, tls, account)).toList();
     }

@@ -69,7 +69,7 @@ final class SourceOptions {
     }
 
     RedisSource connect(RedisUrl url) {
-        var tls = ClusterPorts.tlsOf(tls());
+        var tls = url.hasTls() ? ClusterPorts.tlsOf(tls()) : null;
         return new RedisSource(passwordFile == null
                 ? url
                 : url.withPassword(Bytes.utf8(PasswordFile.spellings(passwordFile).getFirst())),

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import javax.net.ssl.SSLContext;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportOptions;
 import org.bellwether.archive.importing.ImportReporter;
@@ -84,8 +83,7 @@ class LiveImportTest {
     }
 
     private RedisSource redisSource() throws Exception {
-        return new RedisSource(RedisUrl.parse("redis://" + redis.address),
-                new Endpoint.Tls(SSLContext.getDefault(), null));
+        return new RedisSource(RedisUrl.parse("redis://" + redis.address), null);
     }
 
     private void assertSameKeys() throws IOException {

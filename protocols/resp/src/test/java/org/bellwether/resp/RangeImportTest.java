@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import javax.net.ssl.SSLContext;
 import org.bellwether.api.Bytes;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportOptions;
@@ -87,8 +86,7 @@ class RangeImportTest extends NodeFixture {
     }
 
     private RedisSource server() throws Exception {
-        return new RedisSource(RedisUrl.parse("redis://" + redis.address),
-                new Endpoint.Tls(SSLContext.getDefault(), null));
+        return new RedisSource(RedisUrl.parse("redis://" + redis.address), null);
     }
 
     private void importFile(@Nullable ImportedRange range, boolean flushes) throws IOException {

@@ -117,11 +117,11 @@ public final class RedisSource {
 
     /// Finds the servers.
     ///
-    /// @param tls is used if the URL asks for it
+    /// @param tls null unless the URL asks for TLS
     /// @throws ImportException if they cannot be used
-    public RedisSource(RedisUrl url, Endpoint.Tls tls) {
+    public RedisSource(RedisUrl url, Endpoint.@Nullable Tls tls) {
         this.url = url;
-        this.entry = new Endpoint(url.hosts().getFirst(), url.hasTls() ? tls : null, url.account());
+        this.entry = new Endpoint(url.hosts().getFirst(), tls, url.account());
         try (var socket = RespSocket.open(entry.at(primary()))) {
             var info = socket.info("server");
             if (info.containsKey("bellwether_version"))

@@ -72,7 +72,7 @@ public final class ClientTls {
         return new ClientTls(contexts.blocking(), new TrustManager[]{contexts.trust()}, true);
     }
 
-    /// Trusts the public authorities that Java knows.
+    /// Trusts the public authorities that Java knows. Loading them takes longer than a request.
     public static ClientTls ofPublicAuthorities() {
         try {
             return new ClientTls(SSLContext.getDefault(), null, false);
