@@ -12,7 +12,7 @@ public final class LogOwners {
 
     /// Returns the identities in all headers that pass their checksums. Changes nothing.
     ///
-    /// @throws IOException if a header is intact but of another format version
+    /// @throws IOException if a header is intact but of a newer format
     public static Set<Identity> in(Disk disk) throws IOException {
         var owners = new HashSet<Identity>();
         for (var name : disk.names()) {
@@ -36,9 +36,10 @@ public final class LogOwners {
         }
         int version = FileHeader.version(header.flip(), magic);
         if (version == 0) return;
-        if (version != FileHeader.VERSION) {
+        int newest = magic == BallotSlot.MAGIC ? BallotSlot.VERSION_WITH_GAPS : FileHeader.VERSION;
+        if (version < 0 || version > newest) {
             throw new IOException(name + " has format version " + version
-                    + "; this binary reads version " + FileHeader.VERSION);
+                    + "; this binary reads up to version " + newest);
         }
         owners.add(FileHeader.identity(header));
     }

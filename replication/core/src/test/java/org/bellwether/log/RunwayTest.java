@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.bellwether.disk.Disk;
 import org.bellwether.disk.Disk.DiskFullException;
 import org.bellwether.log.Runway.Flight;
@@ -80,6 +81,14 @@ class RunwayTest {
 
     private void assertHolds(int count, LogStore opened) throws IOException {
         assertEquals(texts(written.subList(0, count)), texts(LogFixture.all(opened)));
+    }
+
+    /// A node needs that to replace the log if it is corrupt.
+    @Test
+    void aLogWithGapsNamesItsNode() throws IOException {
+        flyMany();
+        disk.crash();
+        assertEquals(Set.of(IDENTITY), LogOwners.in(disk));
     }
 
     @Test
