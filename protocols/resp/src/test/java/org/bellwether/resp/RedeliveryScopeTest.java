@@ -165,6 +165,22 @@ class RedeliveryScopeTest {
     }
 
     @Test
+    void aPopThatWaitsSinceBeforeRedeliveryGetsIt() throws Exception {
+        admin.say("CONFIG SET redeliver-auto no");
+        dropConfirmations();
+        var worker = ports.connect(replica).send("BRPOP", "queue:a", "0");
+        Await.eagerly("the wait", () -> admin.info("blocked_clients") == 1);
+
+        admin.say("CONFIG SET redeliver-auto yes");
+        admin.say("EXISTS queue:a");
+        admin.say("RPUSH queue:a job");
+
+        assertEquals(List.of("queue:a", "job"), worker.read());
+        crash();
+        assertKeys("queue:a");
+    }
+
+    @Test
     void anExportHasUnconfirmedJobsInTheirQueues() throws Exception {
         dropConfirmations();
         take("queue:a", "BRPOP # 0");

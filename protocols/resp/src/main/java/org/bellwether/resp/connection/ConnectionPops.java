@@ -176,6 +176,12 @@ final class ConnectionPops {
         }, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    /// Whether redelivery covers the pop of a request that has begun without it.
+    boolean shouldKeep(ParsedRequest request, StoreCall call) {
+        var redelivery = server.node().redelivery();
+        return redelivery != null && redelivery.covers(call) && !running.containsKey(request);
+    }
+
     /// Returns the call that the store gets for a request; null if it is [#DISMISSED].
     @Nullable
     StoreCall begin(ParsedRequest request, StoreCall call) {

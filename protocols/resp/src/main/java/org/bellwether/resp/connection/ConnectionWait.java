@@ -33,6 +33,9 @@ final class ConnectionWait {
     private Wait wait = Wait.ENDED;
     /// Replaces the empty reply of a wait that is ended early.
     private @Nullable String earlyError;
+    private boolean isUnblocked;
+    /// Whether the wait is ended to begin again, with redelivery.
+    private boolean repeats;
     private boolean hasFoundData;
     private long lastDelayNanos;
     /// As in Redis, the timeout of a command begins when those before it have stopped blocking.
@@ -59,6 +62,11 @@ final class ConnectionWait {
             return;
         }
         started.expectOutcome(FORMAT);
+        begin(started, received.isTried());
+    }
+
+    private void begin(StartedRequest started, boolean isTried) {
+        var received = started.parsed();
         var asSent = Objects.requireNonNull(received.blockingCall());
         var call = started.isMute() ? asSent : parts.pops().begin(received, asSent);
         if (call == null) {
@@ -66,7 +74,7 @@ final class ConnectionWait {
             return;
         }
         var waiting = new WaitingCall(started.database(), call);
-        if (received.isTried())
+        if (isTried)
             started.submit(new BlockingStep(started, waiting, () -> pending.restartFrom(started)));
         else
             await(started, waiting);
@@ -90,6 +98,9 @@ final class ConnectionWait {
 
     private void onOutcome(StartedRequest answered, Outcome outcome) {
         var error = earlyError;
+        boolean isRepeated = repeats && !isUnblocked;
+        repeats = false;
+        isUnblocked = false;
         hasFoundData = outcome instanceof Outcome.Applied(Result.Output _, var _);
         request = null;
         lastDelayNanos = wait.delayNanos();
@@ -100,6 +111,8 @@ final class ConnectionWait {
             answered.answer(out -> out.error(error));
         else if (isEmpty && isFinal())
             endWithoutReply(answered);
+        else if (isEmpty && isRepeated)
+            begin(answered, false);
         else
             answered.accept(outcome);
     }
@@ -130,6 +143,7 @@ final class ConnectionWait {
     boolean unblock(@Nullable String error) {
         if (request == null) return false;
         if (error != null) earlyError = error;
+        isUnblocked = true;
         wait.end();
         return true;
     }
@@ -143,6 +157,15 @@ final class ConnectionWait {
     /// Whether no command may wait any more.
     boolean isFinal() {
         return parts.writes().hasInputEnded() || parts.life().has(Lifecycle.Retirement.BLOCKING);
+    }
+
+    /// A pop without a timeout can wait for days, so it must not miss the start of redelivery.
+    void onRedeliveryScope() {
+        if (request == null) return;
+        var call = Objects.requireNonNull(request.blockingCall());
+        if (!parts.pops().shouldKeep(request, call)) return;
+        repeats = true;
+        wait.end();
     }
 
     void onSecurityChanged() {

@@ -311,6 +311,10 @@ final class RespConnection implements SessionConnection {
         return true;
     }
 
+    void onRedeliveryScope() {
+        blocking.onRedeliveryScope();
+    }
+
     /// A client that receives messages is disconnected if its permissions have changed, because it
     /// would wait for messages that do not come any more. So is one without TLS, once the cluster
     /// requires it, and one whose login has ended: libraries log in only on a new connection.

@@ -47,6 +47,8 @@ public final class RespPort {
         this.answered = new AnsweredRequests(node, clientPort);
         this.getBatches = new GetBatches(state, answered);
         this.dismissal = new ClientDismissal(clientPort, node);
+        node.onRedeliveryScope(
+                () -> clientPort.connections().forEach(RespConnection::onRedeliveryScope));
     }
 
     public RespPortState state() {

@@ -39,6 +39,9 @@ public final class RespNode {
     /// A client's ID ends with its node's number, so that no two nodes give out the same.
     private static final int NODE_NUMBERS = 1_000;
 
+    private static final List<Setting> REDELIVERY_SCOPE = List.of(Setting.REDELIVER_AUTO,
+            Setting.REDELIVER_ALL, Setting.REDELIVER_PREFIXES, Setting.REDELIVER_EXCLUDE);
+
     private final RedisStore store;
     private final Messages messages;
     private final ChangeFeed feed;
@@ -58,6 +61,7 @@ public final class RespNode {
     private Settings ofCluster = Settings.DEFAULT;
     private Settings settings = Settings.DEFAULT;
     private final List<Runnable> tickListeners = new ArrayList<>();
+    private final List<Runnable> scopeListeners = new ArrayList<>();
     /// Null before the start and after the end.
     private @Nullable ScheduledFuture<?> timer;
     private long subscriptionsDueNanos;
@@ -210,8 +214,15 @@ public final class RespNode {
 
     private void onSettings(Settings next) {
         localValues.keySet().removeIf(setting -> !next.get(setting).equals(ofCluster.get(setting)));
+        if (REDELIVERY_SCOPE.stream().anyMatch(each -> !next.get(each).equals(ofCluster.get(each))))
+            scopeListeners.forEach(loop::execute);
         ofCluster = next;
         configure();
+    }
+
+    /// Runs the listener after each change of the queues that redelivery covers.
+    public void onRedeliveryScope(Runnable listener) {
+        scopeListeners.add(listener);
     }
 
     /// Changes settings on this node alone, until [#dropLocal].
