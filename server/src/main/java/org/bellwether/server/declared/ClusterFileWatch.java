@@ -45,8 +45,6 @@ public final class ClusterFileWatch implements AutoCloseable {
     // Used only by the thread.
     private @Nullable Declaration lastRead;
     /// Of `lastRead`; empty until it is needed.
-    private String fileFingerprint = "";
-    /// Of the part of `lastRead` that the cluster's version allows.
     private String fingerprint = "";
     /// The cluster's version when the file was edited; null once the edit has been dealt with.
     private @Nullable String versionAtEdit;
@@ -93,7 +91,7 @@ public final class ClusterFileWatch implements AutoCloseable {
                     versionAtEdit = writer.version();
                 // A file that is being written lacks users, so two reads must agree.
                 lastRead = read;
-                fileFingerprint = "";
+                fingerprint = "";
                 checksToSkip = 0;
             } else if (checksToSkip > 0) {
                 checksToSkip--;
@@ -114,9 +112,8 @@ public final class ClusterFileWatch implements AutoCloseable {
             throws InterruptedException, IOException {
         var cluster = writer.readyCluster();
         if (cluster == null) return;
-        if (fileFingerprint.isEmpty()) fileFingerprint = wanted.fingerprint(cluster, passwords);
-        var settings = writer.settingsOf(wanted);
-        fingerprint = settings.fingerprint(fileFingerprint);
+        if (fingerprint.isEmpty()) fingerprint = wanted.fingerprint(cluster, passwords);
+        var settings = new DeclaredSettings(wanted);
         writer.readProof(wanted, cluster, passwords);
         var mistake = settings.problem();
         if (mistake != null && problem == null) report(mistake);
@@ -130,6 +127,7 @@ public final class ClusterFileWatch implements AutoCloseable {
         versionAtEdit = null;
         isPending = !writer.isApplied(fingerprint);
         if (!isPending) {
+            writer.keepAgainstDefault(settings);
             // Withdraws what this node has announced.
             var _ = writer.announce(fingerprint);
             report(mistake);

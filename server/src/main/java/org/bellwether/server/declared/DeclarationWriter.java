@@ -119,12 +119,12 @@ final class DeclarationWriter {
         perform(done -> store.awaitCaughtUp(Consistency.LINEARIZABLE, TIMEOUT, done));
     }
 
-    DeclaredSettings settingsOf(Declaration file) throws InterruptedException {
-        Supplier<DeclaredSettings> known = () -> new DeclaredSettings(file,
-                store.cluster().rules().version());
-        // A node that lags may have missed the upgrade.
-        if (get(known).awaitsUpgrade()) catchUp();
-        return get(known);
+    /// Stores the one setting whose default an upgrade has changed, and leaves manual changes alone.
+    void keepAgainstDefault(DeclaredSettings applied) throws InterruptedException {
+        if (!applied.losesToDefault(get(store::settings))) return;
+        catchUp();
+        if (applied.losesToDefault(get(store::settings)))
+            applySettings(Map.of(Setting.REDELIVER_AUTO, "no"));
     }
 
     /// Called after [#catchUp].

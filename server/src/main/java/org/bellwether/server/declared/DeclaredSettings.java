@@ -1,7 +1,5 @@
 package org.bellwether.server.declared;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +8,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
-import org.bellwether.frontend.security.PasswordHash;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which settings a cluster file changes.
@@ -19,22 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// An ambiguous list of prefixes leaves the rest of the file valid, because earlier releases accept
 /// it. It never takes redelivery from a queue, gives it to a key that the file excludes, or makes a
 /// further key evictable.
-record DeclaredSettings(Declaration file, int rulesVersion) {
-    /// Whether an upgrade of the cluster would change the [#fingerprint].
-    boolean awaitsUpgrade() {
-        return turnsRedeliveryOff() && rulesVersion < RulesVersion.V10;
-    }
-
-    private boolean turnsRedeliveryOff() {
-        return file.valueOf(Setting.REDELIVER_AUTO).equals("no");
-    }
-
-    /// Extends the file's fingerprint, so that an upgrade counts as a new file if it changes a
-    /// default that the file overrides.
-    String fingerprint(String ofFile) {
-        return turnsRedeliveryOff() && rulesVersion >= RulesVersion.V10
-                ? PasswordHash.digest((ofFile + List.of(Setting.REDELIVER_AUTO)).getBytes(UTF_8))
-                : ofFile;
+record DeclaredSettings(Declaration file) {
+    /// Whether an upgrade has turned redelivery on against the file. Its `no` was the default
+    /// before, and so is not stored.
+    boolean losesToDefault(Settings current) {
+        return file.valueOf(Setting.REDELIVER_AUTO).equals("no")
+                && !current.values().containsKey(Setting.REDELIVER_AUTO.word());
     }
 
     /// @param managed the [items][Declaration#items] of this file and of the one before

@@ -2,7 +2,6 @@ package org.bellwether.server.declared;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -13,13 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Setting;
-import org.bellwether.api.Settings;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.tls.Certificates;
 import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.http.HttpServer;
 import org.bellwether.http.routes.NodeSecurity;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.server.LocalServers;
 import org.bellwether.server.directory.Bootstrap;
 import org.bellwether.server.directory.JoinFiles;
@@ -230,17 +227,6 @@ class ClusterFileVersionsTest {
     }
 
     @Test
-    void aFileThatTurnsRedeliveryOffIsAppliedAgainWhenTheDefaultChanges() {
-        var off = fileWith(Map.of(Setting.REDELIVER_AUTO, "no"));
-        assertEquals("file", new DeclaredSettings(off, RulesVersion.V9).fingerprint("file"));
-        var upgraded = new DeclaredSettings(off, RulesVersion.V10);
-        assertNotEquals("file", upgraded.fingerprint("file"));
-        assertEquals(off.settings(), upgraded.changes(off.items(), Settings.DEFAULT));
-        assertEquals("file",
-                new DeclaredSettings(fileWith(Map.of()), RulesVersion.V10).fingerprint("file"));
-    }
-
-    @Test
     void anAmbiguousExclusionLeavesRedeliveryAsItIs_untilItIsCorrected() throws Exception {
         first.sees(fileWith(Map.of(Setting.REDELIVER_PREFIXES, "queue:")));
         first.sees(fileWith(Map.of(Setting.TIMEOUT, "3", Setting.REDELIVER_ALL, "yes",
@@ -261,7 +247,7 @@ class ClusterFileVersionsTest {
     void warningNamesEachAmbiguousSetting() {
         var file = fileWith(Map.of(Setting.MAXMEMORY_PREFIXES, "a, b", Setting.REDELIVER_PREFIXES,
                 "rq:, jobs"));
-        var problem = String.valueOf(new DeclaredSettings(file, RulesVersion.NEWEST).problem());
+        var problem = String.valueOf(new DeclaredSettings(file).problem());
         assertTrue(problem.contains("maxmemory-prefixes: 'a,'")
                 && problem.contains("redeliver-prefixes: 'rq:,'"), problem);
     }

@@ -102,9 +102,7 @@ class ReleasedDataTest {
         ReleasedFiles.unzip(OldRelease.V0_3_0, "memory", dir);
         var file = Files.writeString(dir.resolve("cluster.conf"),
                 "[settings]\nredeliver-prefixes = jobs:");
-        try (var node = BellProcess.start("serve", "--dir", dir.resolve("n1").toString(),
-                "--storage", "memory", "--http", http.toString(), "--peer", peer.toString(),
-                "--resp", resp.toString(), "--cluster-file", file.toString())) {
+        try (var node = serveWith(file)) {
             Await.until(node::text, () -> node.text().contains("applied the cluster file"));
 
             Await.until(node::text, () -> setting("redeliver-prefixes").equals("jobs:"));
@@ -113,6 +111,34 @@ class ReleasedDataTest {
             Await.until(node::text, () -> setting("redeliver-all").equals("yes")
                     && setting("redeliver-prefixes").isEmpty());
         }
+    }
+
+    @Test
+    @Tag("integration")
+    void anUpgradeKeepsRedeliveryOffForAClusterFile_andUndoesNoManualChange() throws Exception {
+        ReleasedFiles.unzip(OldRelease.V0_6_0, "memory", dir);
+        var file = Files.writeString(dir.resolve("cluster.conf"),
+                "[settings]\nredeliver-auto = no\ntimeout = 900");
+        try (var node = serveWith(file)) {
+            Await.until(node::text, () -> node.text().contains("applied the cluster file"));
+            Typed.run(Exit.OK, "config", "timeout", "800", "--node", http.toString());
+
+            upgrade();
+
+            Await.until(node::text, () -> setting("redeliver-auto").equals("no"));
+            assertEquals("800", setting("timeout"));
+        }
+    }
+
+    private BellProcess serveWith(Path clusterFile) {
+        return BellProcess.start("serve", "--dir", dir.resolve("n1").toString(), "--storage",
+                "memory", "--http", http.toString(), "--peer", peer.toString(), "--resp",
+                resp.toString(), "--cluster-file", clusterFile.toString());
+    }
+
+    private void upgrade() {
+        Await.until("the upgrade", () -> Typed.run("upgrade", "--node", http.toString())
+                .contains("cluster version " + RulesVersion.NEWEST + " is in effect"));
     }
 
     private String setting(String name) {
@@ -137,8 +163,7 @@ class ReleasedDataTest {
         var config = LocalServers.config(dir.resolve("n1"), http, peer, resp).withStorage(storage);
         try (var _ = LocalServers.startExisting(config);
                 var redis = new Jedis(resp.host(), resp.port(), Await.TIMEOUT_MILLIS)) {
-            Await.until("the upgrade", () -> Typed.run("upgrade", "--node", http.toString())
-                    .contains("cluster version " + RulesVersion.NEWEST + " is in effect"));
+            upgrade();
             checkStrings(redis);
             if (release == OldRelease.FIRST) {
                 checkDurations(redis);
