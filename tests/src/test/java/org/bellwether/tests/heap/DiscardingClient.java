@@ -17,6 +17,8 @@ import org.bellwether.testing.Await;
 
 /// Sends a pipeline on a connection of its own, and reads replies of any size without keeping them.
 final class DiscardingClient {
+    /// A node lets a write run for a minute before it refuses it.
+    private static final int TIMEOUT_MILLIS = 60_000 + Await.TIMEOUT_MILLIS;
     private static final int LINE_CHARS_MAX = 300;
     private static final int FIRST_LINES = 100;
 
@@ -26,7 +28,7 @@ final class DiscardingClient {
     /// client that holds too much memory; the lines end there.
     static List<String> exchange(Address node, List<List<String>> requests) {
         try (var socket = new Socket(node.host(), node.port())) {
-            socket.setSoTimeout(Await.TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             Thread.startVirtualThread(() -> send(socket, requests));
             return receive(new BufferedInputStream(socket.getInputStream(), 1 << 16));
         } catch (IOException noReply) {
