@@ -114,6 +114,7 @@ public final class RecoverCommand implements Runnable {
     private void recoverCopy(PublicAddresses at, DirectoryOwner owner) throws StartException {
         report(ClusterRecovery.recover(dir, storage, at));
         System.out.println("the original cluster is not affected; this one has its users and CA");
+        System.out.println("if its cluster file has [backups], give that another location first");
         System.out.println(NextStep.start(dir, owner, ""));
     }
 
