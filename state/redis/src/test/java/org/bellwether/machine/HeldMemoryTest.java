@@ -83,6 +83,19 @@ class HeldMemoryTest {
         }
     }
 
+    /// The garbage collector gives two regions of 1 MiB to each copy of this member.
+    @Test
+    void aLargeElementCountsWithTheHeapThatItTakes() {
+        var node = new LeadingMachine();
+        node.say("SADD wide " + "x".repeat(1 << 20));
+        try (var view = node.tables.view()) {
+            var read = node.machine.prepareRead(view, query("SUNION" + " wide".repeat(10)),
+                    NodeLimits.LONG_READ_STEPS_MAX, NodeLimits.LONG_READ_BYTES_MAX,
+                    TurnBudget.unlimited().withMemory(bytes -> bytes <= 18 << 20));
+            assertThrows(TurnOverException.class, read::get);
+        }
+    }
+
     /// Applies an entry of version 4, which has commands in place of mutations.
     private static Outcome replay(Machine machine, MemoryStorage tables, Command command) {
         return machine.apply(tables.appliedIndex() + 1,

@@ -9,8 +9,8 @@ public final class HeapSizes {
     private HeapSizes() {}
 
     /// The G1 collector gives whole regions to an array of half a region or more, so one of 1 MiB takes two.
-    public static long ofArray(int length) {
-        long bytes = (long) length + ARRAY_HEADER_BYTES;
+    public static long ofArray(long length) {
+        long bytes = length + ARRAY_HEADER_BYTES;
         return bytes < REGION_BYTES / 2 ? length : Math.ceilDiv(bytes, REGION_BYTES) * REGION_BYTES;
     }
 }

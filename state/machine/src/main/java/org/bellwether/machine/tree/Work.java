@@ -1,5 +1,7 @@
 package org.bellwether.machine.tree;
 
+import org.bellwether.memory.HeapSizes;
+
 /// Counts the work of one command in steps of about 20 ns. Steps, unlike time, are the same on every node.
 ///
 /// It also counts the memory that the command holds. The limit for that depends on the node's heap, so a command has one only
@@ -58,11 +60,13 @@ public final class Work {
 
     /// Counts memory that stays in use while the command goes on. Every loop that collects what it reads must call this.
     ///
-    /// @param objects the number of objects and arrays
+    /// @param objects the number of objects and arrays; 0 if an array has only grown
     /// @param bytes   the contents of the arrays
     /// @throws WorkLimitException if the command holds too much
     public void hold(int objects, long bytes) {
-        heldBytes += (long) OBJECT_BYTES * objects + bytes;
+        heldBytes += objects == 0
+                ? bytes
+                : (long) OBJECT_BYTES * objects + HeapSizes.ofArray(bytes);
         if (heldBytes > heldBytesMax)
             throw new WorkLimitException("command", heldBytes, heldBytesMax, "bytes of memory");
         budget.setCommandBytes(heldBytes + blockBytes);
