@@ -15,12 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.cli.Typed;
-import org.bellwether.cli.serve.SecurityOptions;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.frontend.security.Authority;
-import org.bellwether.frontend.security.SecuritySettings;
-import org.bellwether.server.config.StartException;
-import org.bellwether.server.offline.OfflineTools;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Machines;
@@ -121,9 +116,11 @@ class SecureNetworkTest {
         assertContains("unauthorized",
                 machines.shell(4,
                         "curl -sk https://" + Machines.address(1) + ":7401/v1/kv/greeting"));
-        assertContains("bell invite",
-                machines.run(Exit.USAGE, 4,
-                        joinLine.replaceFirst("[a-z2-7]{26} ", "a".repeat(26) + " ")));
+        var token = machines.directory(1).resolve("join.token");
+        var guessed = Files.writeString(dir.resolve("guessed.token"),
+                Files.readString(token).strip().replaceFirst("[a-z2-7]{26}$", "a".repeat(26)));
+        assertContains("bell invite", machines.run(Exit.USAGE, 4,
+                joinLine.replace(token.toString(), guessed.toString())));
 
         int leader = Integer.parseInt(curl(1, "/livez", "-i")
                 .replaceAll("(?si).*KV-Leader: https://[0-9.]*\\.(\\d):.*", "$1"));
@@ -139,21 +136,25 @@ class SecureNetworkTest {
 
     @Test
     void nodeOfAnotherClusterStaysOut() throws Exception {
+        var other = dir.resolve("other");
+        try (var first = machines.start(3,
+                "bell serve --new --dir " + other + " --listen " + Machines.address(3))) {
+            first.awaitLine("    bell serve --join");
+        }
         createCluster("");
         assertContains("bell invite",
                 machines.run(Exit.USAGE, 4, "bell serve --insecure --listen " + Machines.address(4)
                         + " --join " + Machines.address(1) + ":7401"));
         // Another cluster takes over the address of n3.
         node(3).close();
-        var other = serve(3, "bell serve --new --dir " + dir.resolve("other") + " --listen "
-                + Machines.address(3));
-        var otherLine = other.awaitLine("    " + SecurityOptions.TOKEN);
+        serve(3, "bell serve --dir " + other).awaitLine("serving n1");
         awaitText("the certificate does not belong to this cluster", node(1));
-        assertContains("cannot prove that it belongs to this cluster", machines.run(Exit.USAGE, 4,
-                otherLine.replace(Machines.address(3), Machines.address(1))));
+        assertContains("cannot prove that it belongs to this cluster",
+                machines.run(Exit.USAGE, 4, "bell serve --join " + Machines.address(1)
+                        + ":7401 --token-file " + other.resolve("join.token")));
         awaitAnswer("revision", 1, "/v1/kv/secret", "-X PUT -d ours");
         machines.run(Exit.NO, 3,
-                "BELLWETHER_DIR=" + dir.resolve("other") + " bell get secret" + WAIT);
+                "BELLWETHER_DIR=" + other + " bell get secret" + WAIT);
     }
 
     @Test
@@ -169,7 +170,8 @@ class SecureNetworkTest {
         machines.run(Exit.OK, 3, asStolen + WAIT);
 
         // The old key also lets a directory join under a new ID.
-        var key = Files.writeString(dir.resolve("stolen.key"), authorityIn(stolen).secretPem());
+        var key = dir.resolve("stolen.key");
+        machines.run(Exit.OK, 3, "bell ca save " + key + " --dir " + stolen);
         machines.run(Exit.OK, 1, "bell ca rotate" + WAIT);
         Await.until("the new certificate",
                 () -> machines.start(3, asStolen).awaitExit() == Exit.USAGE);
@@ -186,12 +188,6 @@ class SecureNetworkTest {
 
         var invitation = machines.run(Exit.OK, 1, "bell invite" + WAIT).lines().toList().getLast();
         awaitText("has caught up", serve(4, invitation));
-    }
-
-    private Authority authorityIn(Path directory) throws StartException, IOException {
-        var backup = dir.resolve("stolen.backup");
-        OfflineTools.backUp(directory, backup);
-        return requireNonNull(SecuritySettings.of(OfflineTools.securityIn(backup))).authority();
     }
 
     @Test
