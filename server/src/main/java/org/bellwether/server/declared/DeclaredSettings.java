@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// further key evictable.
 record DeclaredSettings(Declaration file) {
     /// Whether an upgrade has turned redelivery on against the file. Its `no` was the default
-    /// before, and so is not stored.
+    /// before, and so is not stored. An ambiguous list holds it back here too.
     boolean losesToDefault(Settings current) {
         return file.valueOf(Setting.REDELIVER_AUTO).equals("no")
-                && !current.values().containsKey(Setting.REDELIVER_AUTO.word());
+                && !current.values().containsKey(Setting.REDELIVER_AUTO.word())
+                && changes(file.items(), current).containsKey(Setting.REDELIVER_AUTO);
     }
 
     /// @param managed the [items][Declaration#items] of this file and of the one before

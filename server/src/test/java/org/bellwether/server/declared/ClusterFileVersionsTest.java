@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.tls.Certificates;
 import org.bellwether.frontend.tls.InitialSecurity;
@@ -224,6 +225,16 @@ class ClusterFileVersionsTest {
         assertEquals("tokens:", inEffect(Setting.REDELIVER_EXCLUDE));
         first.sees(fileWith(Map.of(Setting.REDELIVER_PREFIXES, "celery rq:")));
         assertEquals("", inEffect(Setting.REDELIVER_EXCLUDE));
+    }
+
+    @Test
+    void anAmbiguousListHoldsBackTheEndOfAutomaticRedelivery() {
+        for (var prefixes : List.of("rq: jobs", "rq:, jobs")) {
+            var file = fileWith(
+                    Map.of(Setting.REDELIVER_AUTO, "no", Setting.REDELIVER_PREFIXES, prefixes));
+            assertEquals(!prefixes.contains(","),
+                    new DeclaredSettings(file).losesToDefault(Settings.DEFAULT), prefixes);
+        }
     }
 
     @Test
