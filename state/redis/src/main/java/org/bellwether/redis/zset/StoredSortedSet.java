@@ -375,8 +375,11 @@ public final class StoredSortedSet {
     /// @return false if a member occurs twice
     private boolean load(List<ScoredMember> elements) {
         work.add((long) LOAD_STEPS * elements.size());
-        for (var each : elements)
-            work.hold(LOAD_OBJECTS, 2L * each.member().length);
+        // Each member is copied into two rows.
+        for (var each : elements) {
+            work.hold(1, each.member().length);
+            work.hold(LOAD_OBJECTS - 1, each.member().length);
+        }
         var rows = new ArrayList<Element>(2 * elements.size());
         var ordered = new ArrayList<>(elements);
         ScoredMember.sort(ordered, work);
