@@ -25,6 +25,11 @@ public interface PatientCaller extends Consumer<Outcome> {
         return 0;
     }
 
+    /// Whether the call has spent [that time][#waitedNanos] waiting for an element, which is no delay.
+    default boolean wasBlocked() {
+        return false;
+    }
+
     /// Takes the time that a node has spent on the request, before its outcome. A request can take
     /// several attempts, and a quick one may report nothing.
     ///

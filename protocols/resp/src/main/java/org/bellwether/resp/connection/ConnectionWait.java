@@ -62,10 +62,10 @@ final class ConnectionWait {
             return;
         }
         started.expectOutcome(FORMAT);
-        begin(started, received.isTried());
+        begin(started, false);
     }
 
-    private void begin(StartedRequest started, boolean isTried) {
+    private void begin(StartedRequest started, boolean isRepeat) {
         var received = started.parsed();
         var asSent = Objects.requireNonNull(received.blockingCall());
         var call = started.isMute() ? asSent : parts.pops().begin(received, asSent);
@@ -74,19 +74,19 @@ final class ConnectionWait {
             return;
         }
         var waiting = new WaitingCall(started.database(), call);
-        if (isTried)
+        if (received.isTried() && !isRepeat)
             started.submit(new BlockingStep(started, waiting, () -> pending.restartFrom(started)));
         else
-            await(started, waiting);
+            await(started, waiting, isRepeat);
     }
 
-    private void await(StartedRequest started, WaitingCall call) {
+    private void await(StartedRequest started, WaitingCall call, boolean isRepeat) {
         var received = started.parsed();
         request = received;
         boolean isOfGroup = call.call().signature().waitForm() == WaitForm.GROUP_READ;
         if (isOfGroup) groupReads.showConsumerAlive(received, call);
         long waitedNanos = parts.nowNanos() - Math.max(received.arrivedNanos(), unblockedNanos);
-        var done = new RequestCaller(received, parts.life(), waitedNanos,
+        var done = new RequestCaller(received, parts.life(), waitedNanos, isRepeat,
                 outcome -> onOutcome(started, outcome));
         var begun = isOfGroup && StreamWaits.claims(received.arguments())
                 ? groupReads.claimOrWait(received, call, done)
@@ -112,7 +112,7 @@ final class ConnectionWait {
         else if (isEmpty && isFinal())
             endWithoutReply(answered);
         else if (isEmpty && isRepeated)
-            begin(answered, false);
+            begin(answered, true);
         else
             answered.accept(outcome);
     }

@@ -8,7 +8,7 @@ import org.bellwether.store.PatientCaller;
 /// Calls the store for a request that needs no place in its connection's order, because it runs
 /// alone.
 record RequestCaller(ReceivedRequest request, Lifecycle life, long waitedNanos,
-        Consumer<? super Outcome> done) implements PatientCaller {
+        boolean wasBlocked, Consumer<? super Outcome> done) implements PatientCaller {
     @Override
     public long patienceNanos() {
         return RespRequest.TIMEOUT.toNanos();

@@ -207,7 +207,7 @@ final class StartedRequest implements RespRequest {
 
     @Override
     public PatientCaller caller(Consumer<? super Outcome> callback) {
-        return new RequestCaller(received, parts.life(), 0, callback);
+        return new RequestCaller(received, parts.life(), 0, false, callback);
     }
 
     /// A request that has reserved memory is a large one.

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.requests.RequestId;
+import org.bellwether.store.PatientCaller;
 import org.bellwether.store.WaitingCall;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitRequest;
@@ -45,7 +46,9 @@ final class PendingPop extends PendingWait {
         super(registry, call, reply);
         this.owner = owner;
         this.arrivedNanos = beganNanos - waitedNanos();
-        this.delayedSinceNanos = arrivedNanos;
+        this.delayedSinceNanos = reply instanceof PatientCaller caller && caller.wasBlocked()
+                ? beganNanos
+                : arrivedNanos;
     }
 
     /// Called when a leader has no element for the call.
