@@ -52,6 +52,9 @@ final class SpaceReclaimer {
     private @Nullable DuePass due;
     /// Whether files may hold deleted rows that a view needed during a pass, which sets this.
     private volatile boolean mayHaveKeptRows;
+    /// Whether a view was open when a pass merged all levels, which sets this.
+    private volatile boolean hasMergedBesideView;
+    private boolean isFlushDue;
     private long revisitedNanos = System.nanoTime();
 
     /// A pass that waits until the log has synced its deletes, since RocksDB gets them no earlier.
@@ -92,12 +95,18 @@ final class SpaceReclaimer {
     /// Makes RocksDB rewrite the files in which a merge has kept deleted rows for a view. It looks
     /// for them only when a snapshot is released, among files older than the last write,
     /// and not while it rewrites one. So this is repeated until no view or merge is in the way.
+    /// RocksDB 11 then still waits for a flush, which an idle node gets from a pass without a merge.
     private void revisitKeptRows(long now) {
         revisitedNanos = now;
         // Cleared before the check, so that a pass that ends meanwhile is not forgotten.
         mayHaveKeptRows = false;
         var db = database.db();
-        if (hasViewsOrMerges(db)) mayHaveKeptRows = true;
+        if (hasViewsOrMerges(db)) {
+            mayHaveKeptRows = true;
+        } else if (hasMergedBesideView) {
+            hasMergedBesideView = false;
+            isFlushDue = true;
+        }
         try (var snapshot = db.getSnapshot()) {
             db.releaseSnapshot(snapshot);
         }
@@ -105,12 +114,16 @@ final class SpaceReclaimer {
 
     private static boolean hasViewsOrMerges(RocksDB db) {
         try {
-            return db.getLongProperty("rocksdb.num-snapshots") > 0
+            return hasViews(db)
                     || db.getLongProperty("rocksdb.compaction-pending") > 0
                     || db.getLongProperty("rocksdb.num-running-compactions") > 0;
         } catch (RocksDBException failed) {
             throw RocksFailures.translate("cannot read the storage engine's statistics", failed);
         }
+    }
+
+    private static boolean hasViews(RocksDB db) throws RocksDBException {
+        return db.getLongProperty("rocksdb.num-snapshots") > 0;
     }
 
     private void plan(long now) {
@@ -123,7 +136,10 @@ final class SpaceReclaimer {
         if (latest != null && !latest.allowsNext(now, isUrgent)) return;
         boolean retries = latest != null && latest.hasFailed;
         boolean needsSpace = isUrgent && mayHaveOldRows && !pace.isCatchingUp();
-        if (!needsSpace && !retries && now - postponedNanos < DELAY_NANOS) return;
+        if (!needsSpace && !retries && now - postponedNanos < DELAY_NANOS) {
+            if (isFlushDue) schedule(now, false, false);
+            return;
+        }
         boolean merges = needsSpace || retries
                 || shrunkSinceMerge >= pace.fileBytes() / FILES_SHARE;
         shrunkSincePass = 0;
@@ -132,6 +148,11 @@ final class SpaceReclaimer {
             shrunkSinceMerge = 0;
             mayHaveOldRows = false;
         }
+        schedule(now, merges, retries);
+    }
+
+    private void schedule(long now, boolean merges, boolean retries) {
+        isFlushDue = false;
         database.freezeAll();
         due = new DuePass(database.metadata(), now, merges, retries);
     }
@@ -177,7 +198,10 @@ final class SpaceReclaimer {
         private void reclaim() {
             try {
                 database.drain();
+                // RocksDB skips the flush of an empty memtable.
+                if (!merges) database.advanceSequence();
                 database.flush();
+                if (merges && hasViews(database.db())) hasMergedBesideView = true;
                 if (retries) divertNewFiles(database.db());
                 if (merges) database.db().compactRange(null, null, null, options);
                 database.advanceSequence();
