@@ -361,8 +361,9 @@ class NodeDiskTest {
             // Without these two, no quorum has space.
             replicas.get(0).disk.full = true;
             replicas.get(1).disk.full = true;
-            Await.eagerly("a refused write", () -> refusedForSpace(leader.store
-                    .write(new Command.Put(KEY, LARGE), Duration.ofMillis(200)).join()));
+            // No replica falls behind, so each reports its disk before its reserved space is used.
+            Await.eagerly("a refused write", () -> refusedForSpace(
+                    leader.store.write(new Command.Put(KEY, SMALL), Ack.ALL, TIMEOUT).join()));
 
             cluster.machineVersion = RulesVersion.NEWEST;
             replicas.get(2).stop();
