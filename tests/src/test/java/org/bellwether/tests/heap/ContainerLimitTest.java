@@ -39,8 +39,9 @@ class ContainerLimitTest {
             .ofSeconds(Long.getLong("bellwether.memory.seconds", 600));
     private static final int CLIENTS = 50;
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(20);
-    /// For the kinds that have not yet succeeded in the second half.
-    private static final Duration OVERTIME = Duration.ofMinutes(5);
+    /// For the kinds that have not yet succeeded in the second half. They must wait for the next
+    /// round, and a round can take 13 minutes on a busy machine.
+    private static final Duration OVERTIME = Duration.ofMinutes(20);
     private static final int PAUSE_EVERY_SECONDS = 120;
     private static final int PAUSE_SECONDS = 10;
 
