@@ -43,7 +43,7 @@ abstract class CollectionDifferential {
     private static final int SEQUENCES_MAX = 400;
     private static final int COMMANDS = 50;
     private static final int DIFFERENCES_MAX = 4;
-    private static final List<String> KEYS = List.of("k1", "k1", "k1", "k2", "k2", "k3");
+    static final List<String> KEYS = List.of("k1", "k1", "k1", "k2", "k2", "k3");
     private static final List<String> ODD_WORDS = List.of("", "x", "-1", "0", "1.5", "+1", " 1",
             "nan", "inf", "(", "9223372036854775808");
     private static final List<String> ON_ANY_KEY = List.of("TYPE %s", "EXISTS %s", "DEL %s",

@@ -78,6 +78,7 @@ class StreamDifferentialTest extends CollectionDifferential {
     List<String> adjusted(List<String> request) {
         // The clock decides which of the entries with nearly the same idle time are the first.
         if (request.contains("CLAIM") && request.contains("COUNT")) return null;
+        if (!isRecent && hasChangedSinceRedis7(request)) return null;
 
         if (!isRecent) limitEntriesRead(request);
         recordsOldMessage |= request.getFirst().equals("xidmprecord");
@@ -85,7 +86,7 @@ class StreamDifferentialTest extends CollectionDifferential {
         // A node takes the highest deleted ID for that of an entry, and `MINID ~` stops before it.
         // Redis knows whether such an entry existed.
         if (setsDeletedId && request.contains("MINID") && request.contains("~")
-                && !info(request.get(1)).contains("max-deleted-entry-id, 0-0"))
+                && hasDeletedId(request.get(1)))
             request.replaceAll(word -> word.equals("~") ? "=" : word);
         if (!request.getFirst().equals("xadd")) return request;
         // An ID from the clock would differ.
@@ -120,6 +121,20 @@ class StreamDifferentialTest extends CollectionDifferential {
             int most = added.find() ? Integer.parseInt(added.group(1)) : 0;
             request.set(i, Integer.toString(Math.min(most, Integer.parseInt(request.get(i)))));
         }
+    }
+
+    /// Redis 7.0 lets `XSETID` go below the highest deleted ID, and cannot read the last entry
+    /// with `+`. [RecentRedisTest] compares these requests.
+    private boolean hasChangedSinceRedis7(List<String> request) {
+        return switch (request.getFirst()) {
+            case "xsetid" -> request.size() > 1 && hasDeletedId(request.get(1));
+            case "xread", "xreadgroup" -> request.contains("+");
+            default -> false;
+        };
+    }
+
+    private boolean hasDeletedId(String key) {
+        return Pattern.compile("max-deleted-entry-id, (?!0-0)").matcher(info(key)).find();
     }
 
     private boolean isAheadOfClock(String key) {
@@ -178,6 +193,10 @@ class StreamDifferentialTest extends CollectionDifferential {
         for (int i = 0; i < one.size(); i++) {
             var name = i == 0 ? "" : one.get(i - 1).toString();
             if (name.startsWith("radix-tree-")) continue;
+            // Redis 7.0 does not count a deleted entry that a group passes.
+            if (!isRecent && name.equals("entries-read")
+                    && KEYS.stream().anyMatch(this::hasDeletedId))
+                continue;
             if (recordsOldMessage && name.matches("[pi]ids-tracked")) continue;
             boolean isSame = one.get(i) instanceof Long their && other.get(i) instanceof Long our
                     && (their > LONG_MILLIS || name.equals("idle")
