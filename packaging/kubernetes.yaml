@@ -233,7 +233,7 @@ spec:
             - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
       volumes:
-        # The JVM writes there, and older images unpack native code there.
+        # The JVM writes there.
         - name: tmp
           emptyDir: {}
         - name: config
