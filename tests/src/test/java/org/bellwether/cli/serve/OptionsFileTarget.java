@@ -52,4 +52,10 @@ public final class OptionsFileTarget implements FuzzTarget {
             return false;
         }
     }
+
+    /// One byte can be a whole line, which gets two matchers.
+    @Override
+    public long allocatedBytesMax(int inputBytes) {
+        return 64 * 1024 + 600L * inputBytes;
+    }
 }
