@@ -10,7 +10,7 @@ trap '[ "${#pids[@]}" = 0 ] || kill -9 "${pids[@]}" || true; rm -rf "$work"' EXI
 # Chooses the program that the functions run, and the directory in which they store.
 use_release() {
     bell=("$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
-        -XX:TieredStopAtLevel=1 -Xmx512m -jar "$("$here/../../../../.ci/released-jar" "$1")")
+        -XX:TieredStopAtLevel=1 -Xmx512m -Dbellwether.test.lanes=true -jar "$("$here/../../../../.ci/released-jar" "$1")")
     out="$here/../resources/released/data/$1"
     mkdir -p "$out"
     # A zone gives the membership a newer format.
@@ -96,6 +96,9 @@ write_half() {
     ask PUT /v1/settings -d '{"redeliver-prefixes":"jobs:"}'
     # RocksDB stores a row of this size in parts.
     head -c 2200000 /dev/zero | redis -x HSET "$1:large" field
+    has_version 10 || return 0
+    # The list has several blocks, so its row has the size that a quota counts.
+    ask PUT /v1/settings -d '{"quota-prefixes":"first:list=1gb second:list=1gb"}'
 } >/dev/null
 
 schedule_backups() {

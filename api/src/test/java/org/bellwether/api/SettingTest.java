@@ -30,10 +30,10 @@ class SettingTest {
         assertTrue(problem != null && problem.contains(cause), problem);
     }
 
-    /// Release 0.6.0 knows all but the two quotas, and would not enforce another one. So the leader must
-    /// refuse each further setting before cluster version 10.
+    /// Release 0.7.0 would not enforce another one. So the leader must refuse each further setting
+    /// before cluster version 11.
     @Test
-    void thePreviousReleaseKnowsEveryOtherSetting() {
-        assertEquals(23 + 2, Setting.values().length);
+    void theLatestReleaseKnowsEverySetting() {
+        assertEquals(25, Setting.values().length);
     }
 }

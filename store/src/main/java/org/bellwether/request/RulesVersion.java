@@ -10,8 +10,8 @@ import org.bellwether.api.SettingsEdit;
 /// clients only from the [#FLOOR] on. A new version comes into effect through a log entry, and a new
 /// cluster starts with the newest.
 ///
-/// All versions up to 9 are released, and never change. A new format of the log or of a row
-/// belongs to version 10, which may change until it is released.
+/// All versions up to 10 are released, and never change. A new format of the log or of a row
+/// belongs to version 11, which may change until it is released.
 public final class RulesVersion {
     /// The typed commands on strings, and the changes of the membership.
     public static final int V1 = 1;
@@ -39,7 +39,8 @@ public final class RulesVersion {
     public static final int V9 = 9;
     /// `redeliver-auto` is on by default. A forward says when its clients were last seen, and a
     /// leader says when it has had no space for a worker's write. Backups that are not encrypted lack the
-    /// keys of the CAs. The row of a large collection has its size, for quotas.
+    /// keys of the CAs. The row of a large collection has its size, for quotas. Release 0.7.0 has this
+    /// version.
     public static final int V10 = 10;
     /// The version of the previous release, and the oldest in which this program serves clients.
     public static final int FLOOR = V9;

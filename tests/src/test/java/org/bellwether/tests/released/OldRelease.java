@@ -12,9 +12,9 @@ import org.bellwether.tests.harness.BellProgram;
 /// The releases so far.
 enum OldRelease {
     FIRST("0092221"), V0_1_0("26c71001"), V0_2_0("c2066d35"), V0_3_0("a32d54d2"), V0_4_0(
-            "41e19766"), V0_5_0("6840b063"),
+            "41e19766"), V0_5_0("6840b063"), V0_6_0("9943e6e6"),
     /// The latest.
-    V0_6_0("9943e6e6");
+    V0_7_0("8f4cea5f7");
 
     final String commit;
 

@@ -61,7 +61,7 @@ class ReleasedDataTest {
     @CsvSource({"FIRST, ROCKSDB", "V0_1_0, ROCKSDB", "V0_1_0, MEMORY", "V0_2_0, ROCKSDB",
             "V0_2_0, MEMORY", "V0_3_0, ROCKSDB", "V0_3_0, MEMORY", "V0_4_0, ROCKSDB",
             "V0_4_0, MEMORY", "V0_5_0, ROCKSDB", "V0_5_0, MEMORY", "V0_6_0, ROCKSDB",
-            "V0_6_0, MEMORY"})
+            "V0_6_0, MEMORY", "V0_7_0, ROCKSDB", "V0_7_0, MEMORY"})
     void dataDirectoryIsUpgraded(OldRelease release, StorageKind storage) throws Exception {
         ReleasedFiles.unzip(release, storage.name().toLowerCase(Locale.ROOT), dir);
         hasKeptPop = release.isAtLeast(OldRelease.V0_3_0);
@@ -173,6 +173,7 @@ class ReleasedDataTest {
             HALVES.forEach(half -> checkCollectionsAndScripts(redis, half));
             if (release.isAtLeast(OldRelease.V0_2_0)) checkLeasesAndHistory();
             if (release.isAtLeast(OldRelease.V0_3_0)) checkLargeRowsAndRedelivery(redis);
+            if (release.isAtLeast(OldRelease.V0_7_0)) checkOverlappingWritesAndQuotas(redis);
         }
     }
 
@@ -236,6 +237,19 @@ class ReleasedDataTest {
         if (!hasKeptPop) return;
         Await.until("the popped job to return", () -> redis.llen("jobs:kept") > 1);
         assertEquals(List.of("a", "b"), redis.lrange("jobs:kept", 0, -1));
+    }
+
+    private void checkOverlappingWritesAndQuotas(Jedis redis) {
+        assertEquals(Long.parseLong(redis.get("overlapping:expected")),
+                Long.parseLong(redis.get("overlapping")));
+        // The release has counted these sizes for the lists of the two halves.
+        Await.until(() -> "other sizes than " + quotaBytes(),
+                () -> quotaBytes().equals(List.of("16954", "16955")));
+    }
+
+    private List<String> quotaBytes() {
+        return ((List<?>) get("/v1/cluster").get("quotas")).stream()
+                .map(quota -> String.valueOf(((Map<?, ?>) quota).get("bytes"))).toList();
     }
 
     private Map<?, ?> get(String target) {
