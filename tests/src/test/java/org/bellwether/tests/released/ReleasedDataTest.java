@@ -248,8 +248,8 @@ class ReleasedDataTest {
     }
 
     private List<String> quotaBytes() {
-        return ((List<?>) get("/v1/cluster").get("quotas")).stream()
-                .map(quota -> String.valueOf(((Map<?, ?>) quota).get("bytes"))).toList();
+        return NodeJson.objects(get("/v1/cluster"), "quotas").stream()
+                .map(quota -> String.valueOf(quota.get("bytes"))).toList();
     }
 
     private Map<?, ?> get(String target) {
