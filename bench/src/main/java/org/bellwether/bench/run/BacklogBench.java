@@ -53,7 +53,7 @@ final class BacklogBench {
         this.options = options;
         this.launcher = launcher;
         this.nodes = new BellNodes(launcher, options.home(), MEMORY_LIMIT);
-        this.disk = new DiskSpaceWatch(IntStream.range(0, 3).mapToObj(nodes::dirOf).toList());
+        this.disk = new DiskSpaceWatch(() -> IntStream.range(0, 3).mapToObj(nodes::dirOf));
         this.backups = launcher.newDirectory();
     }
 
@@ -187,9 +187,13 @@ final class BacklogBench {
     }
 
     private void restore(ServerGroup servers, NodeCgroups cgroups, int jobs) {
+        // The backups lack this key, and the clients trust only its CA.
+        var caKey = launcher.newDirectory().resolve("ca.key");
+        nodes.admin("ca", "save", caKey);
         IntStream.range(0, 3).forEach(this::wipe);
         long began = System.nanoTime();
-        runToEnd(cgroups.prefix(0), bell(), "restore", "--from", backups, "--dir", nodes.dirOf(0));
+        runToEnd(cgroups.prefix(0), bell(), "restore", "--from", backups, "--dir", nodes.dirOf(0),
+                "--ca-key-file", caKey);
         nodes.start(0, List.of());
         addTime("restore the backup, until one node serves", jobs, since(began));
         var length = RedisLine.answers(servers.port(), servers.login(), "LLEN",

@@ -3,20 +3,21 @@ package org.bellwether.bench.run;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Samples the size of the largest data directory once a second.
 final class DiskSpaceWatch implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private final List<Path> directories;
+    private final Supplier<Stream<Path>> directories;
     private final AtomicLong peakBytes = new AtomicLong();
     private volatile boolean isClosed;
 
-    DiskSpaceWatch(List<Path> directories) {
+    /// @param directories asked for each sample, because nodes get their disks only when they start
+    DiskSpaceWatch(Supplier<Stream<Path>> directories) {
         this.directories = directories;
         Thread.ofPlatform().daemon().start(() -> {
             while (!isClosed) {
@@ -27,7 +28,7 @@ final class DiskSpaceWatch implements AutoCloseable {
     }
 
     long bytes() {
-        return directories.stream().mapToLong(each -> bytesOf(each.toFile())).max().orElse(0);
+        return directories.get().mapToLong(each -> bytesOf(each.toFile())).max().orElse(0);
     }
 
     long peakBytes() {
