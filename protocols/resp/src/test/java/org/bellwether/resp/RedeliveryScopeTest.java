@@ -176,6 +176,9 @@ class RedeliveryScopeTest {
         admin.say("RPUSH queue:a job");
 
         assertEquals(List.of("queue:a", "job"), worker.read());
+        // The leader counts kept pops at its next tick, and `crash` waits for that count to fall.
+        var leader = new CacheClient(ports.connect(ports.cluster.leader()));
+        Await.eagerly("the kept pop", () -> leader.info("redelivery_kept_pops") == 1);
         crash();
         assertKeys("queue:a");
     }
