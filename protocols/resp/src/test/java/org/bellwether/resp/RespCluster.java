@@ -64,7 +64,7 @@ final class RespCluster implements AutoCloseable {
         openPorts(List.of(node));
     }
 
-    /// The servers start in one turn, because one that misses a notice counts as silent for seconds.
+    /// The servers start in one turn, so that none counts as silent when a test begins.
     private void openPorts(List<RunningNode> nodes) throws IOException {
         var started = CompletableFuture
                 .supplyAsync(() -> nodes.stream().map(this::startServer).toList(), loop()).join();

@@ -287,6 +287,26 @@ class SeveralNodesTest {
     }
 
     @Test
+    void aNodeThatMissedUpdatesWhileItStartedCountsTheOthersSubscribersAtOnce() throws Exception {
+        ports.subscribe(leader, "news");
+        ports.subscribe(replica, "gone");
+        replica.stop();
+        Await.eagerly("the stop is noticed", () -> client.say("PUBLISH gone x").equals(0L));
+        var missed = new CompletableFuture<Void>();
+        cluster.beforeStart = node -> node.transport.dropsReceived = each -> {
+            if (each instanceof PeerMessage.Notice) missed.complete(null);
+            return false;
+        };
+        replica = cluster.start(replica.self);
+        missed.get();
+        cluster.awaitReady();
+        ports.openPort(replica);
+        // The reply shows that the leader has heard of the new front end.
+        ports.subscribe(replica, "here");
+        assertEquals(1L, connect(replica).say("PUBLISH news x"));
+    }
+
+    @Test
     void aSlowLeaderKeepsItsNewSubscribers() throws IOException {
         leader.transport.dropsReceived = PeerMessage.Consensus.class::isInstance;
         Await.eagerly("a delay",

@@ -18,7 +18,7 @@ import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,7 +35,8 @@ class OneServerTest extends OnRedisCluster {
     private final List<AutoCloseable> opened = new ArrayList<>();
     private List<Integer> nodes;
 
-    @BeforeAll
+    /// The test before may have restarted a node.
+    @BeforeEach
     void awaitEachOther() {
         nodes = cluster.nodes();
         Await.until("all nodes see each other's clients",
@@ -107,6 +108,7 @@ class OneServerTest extends OnRedisCluster {
     void subscribersCountOnAllNodesAsSoonAsTheyHaveTheirReply() {
         var publisher = at(0);
         var listener = at(1);
+        long previous = 0;
         for (int i = 0; i < 50; i++) {
             var channel = "news" + i;
             Await.Condition<RuntimeException> isCounted = () -> say(publisher,
@@ -114,14 +116,18 @@ class OneServerTest extends OnRedisCluster {
                     .equals(List.of(channel, 1L));
             long began = System.nanoTime();
             say(listener, "SUBSCRIBE " + channel);
-            // The reply waits only so long for a node that a busy machine has stalled (ADR 24).
-            if (System.nanoTime() - began >= Duration.ofMillis(500).toNanos())
+            // No reply waits for a node that has left an update unconfirmed this long (ADR 24).
+            // That can also be the update of the previous subscription.
+            if (i == 0 || System.nanoTime() - previous >= Duration.ofMillis(500).toNanos())
                 Await.until(channel, isCounted);
             assertTrue(isCounted.holds(), channel);
+            previous = began;
         }
         say(at(2), "PSUBSCRIBE news4?");
         var sharded = at(2);
         assertEquals(List.of("ssubscribe", "news49", 1L), say(sharded, "SSUBSCRIBE news49"));
+        Await.until("the third node's subscribers count",
+                () -> say(publisher, "PUBSUB SHARDNUMSUB news49").equals(List.of("news49", 1L)));
         assertEquals(2L, say(publisher, "PUBLISH news49 plain"));
         assertEquals(2L, say(publisher, "EVAL return(redis.call('publish','news49','x')) 0"));
         assertEquals(1L, say(publisher, "SPUBLISH news49 sharded"));

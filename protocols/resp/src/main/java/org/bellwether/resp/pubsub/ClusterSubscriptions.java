@@ -164,6 +164,7 @@ public final class ClusterSubscriptions {
         long number = in.i64();
         boolean isFirst = in.bool();
         if (isFirst) {
+            if (!incoming.containsKey(from)) beginAgain(from);
             drop(from);
             incoming.put(from, new Incoming());
         }
@@ -176,6 +177,12 @@ public final class ClusterSubscriptions {
                 set(known, new Name(in.bytes(), in.bool()), in.i32());
         }
         notices.send(from, Topic.CONFIRMATION.begin().i64(number).bool(fits));
+    }
+
+    /// A node that is new here has missed the updates from before it listened.
+    private void beginAgain(NodeId peer) {
+        outgoing.remove(peer);
+        check();
     }
 
     private void set(Incoming peer, Name name, int subscribers) {
