@@ -95,9 +95,15 @@ class RedeliveryScopeTest {
         };
     }
 
+    /// The read waits for all earlier pops. `INFO` would count them only from the next tick.
     private void awaitDecisions() {
         Await.eagerly("no kept pop", () -> admin.say("EXISTS none").equals("0")
-                && admin.info("redelivery_kept_pops") == 0);
+                && CompletableFuture.supplyAsync(this::keepsNoPop, ports.loop()).join());
+    }
+
+    private boolean keepsNoPop() {
+        return ports.cluster.nodes().stream()
+                .allMatch(node -> node.machine.catalog().kept().pops() == 0);
     }
 
     private void assertKeys(String expected) throws IOException {
@@ -176,9 +182,6 @@ class RedeliveryScopeTest {
         admin.say("RPUSH queue:a job");
 
         assertEquals(List.of("queue:a", "job"), worker.read());
-        // The leader counts kept pops at its next tick, and `crash` waits for that count to fall.
-        var leader = new CacheClient(ports.connect(ports.cluster.leader()));
-        Await.eagerly("the kept pop", () -> leader.info("redelivery_kept_pops") == 1);
         crash();
         assertKeys("queue:a");
     }
@@ -286,10 +289,13 @@ class RedeliveryScopeTest {
 
     @Test
     void afterItsOwnFailure_aNodeReturnsTheJobsOfConnectionsThatMayBeCut() throws IOException {
-        var worker = take("before", "BLPOP # 0");
+        var worker = ports.connect(replica).line("BLPOP before 0");
+        Await.eagerly("the wait", () -> admin.info("blocked_clients") == 1);
         replica.loop.execute(() -> replica.node
                 .onTick(_ -> replica.node.redelivery().failures().noteOwnFailure()));
         admin.say("BLPOP none 0.5");
+        admin.say("RPUSH before job");
+        assertEquals(List.of("before", "job"), worker.read());
         worker.close();
         take("during", "BLPOP # 0").close();
         awaitDecisions();

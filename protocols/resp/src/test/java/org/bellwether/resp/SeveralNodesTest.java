@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
@@ -292,13 +293,13 @@ class SeveralNodesTest {
         ports.subscribe(replica, "gone");
         replica.stop();
         Await.eagerly("the stop is noticed", () -> client.say("PUBLISH gone x").equals(0L));
-        var missed = new CompletableFuture<Void>();
+        var oneOfEachNode = new CountDownLatch(2);
         cluster.beforeStart = node -> node.transport.dropsReceived = each -> {
-            if (each instanceof PeerMessage.Notice) missed.complete(null);
+            if (each instanceof PeerMessage.Notice) oneOfEachNode.countDown();
             return false;
         };
         replica = cluster.start(replica.self);
-        missed.get();
+        oneOfEachNode.await();
         cluster.awaitReady();
         ports.openPort(replica);
         // The reply shows that the leader has heard of the new front end.
@@ -419,6 +420,17 @@ class SeveralNodesTest {
             assertEquals(List.of("m9000"), lister.read());
         }
         assertTrue(CompletableFuture.supplyAsync(idle::isOpen, ports.loop()).join());
+    }
+
+    @Test
+    void clientsOfAnotherNodeCountAsUnblockedAndKilled() throws IOException {
+        var worker = connect(replica);
+        var id = worker.say("CLIENT ID");
+        worker.line("BLPOP nothing 0");
+        Await.eagerly("the wait",
+                () -> String.valueOf(client.say("CLIENT LIST ID " + id)).contains("flags=b"));
+        assertEquals(1L, client.say("CLIENT UNBLOCK " + id));
+        assertEquals(1L, client.say("CLIENT KILL ID " + id));
     }
 
     @Test

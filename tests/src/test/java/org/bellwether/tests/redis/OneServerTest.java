@@ -1,10 +1,12 @@
 package org.bellwether.tests.redis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -97,6 +99,12 @@ class OneServerTest extends OnRedisCluster {
         return String.valueOf(say(client, line));
     }
 
+    /// No reply waits for a node that stalls. Its next answer shows that it has caught up.
+    private static void awaitNodeOf(Object id, Connection operator) {
+        Await.until("the node of client " + id,
+                () -> text(operator, "CLIENT LIST ID " + id).contains("id=" + id));
+    }
+
     private String bell(String... words) {
         try (var bell = BellProcess.start(admin.arguments(nodes.get(0), words))) {
             assertEquals(0, bell.awaitExit(), bell::text);
@@ -149,10 +157,12 @@ class OneServerTest extends OnRedisCluster {
         send(worker, "BLPOP nothing 0");
         Await.until("the worker waits", () -> text(operator, "CLIENT LIST ID " + ids.get(1))
                 .matches("(?s).* name=worker .* flags=b .*"));
-        assertEquals(1L, say(operator, "CLIENT UNBLOCK " + ids.get(1)));
+        // The replies leave out a node that stalls, so `SeveralNodesTest` checks them.
+        say(operator, "CLIENT UNBLOCK " + ids.get(1));
         assertNull(read(worker));
-        assertEquals(1L, say(operator, "CLIENT KILL ID " + ids.get(2)));
-        assertThrows(JedisConnectionException.class, () -> say(idle, "PING"));
+        say(operator, "CLIENT KILL ID " + ids.get(2));
+        var ended = assertThrows(JedisConnectionException.class, () -> read(idle));
+        assertFalse(ended.getCause() instanceof SocketTimeoutException);
     }
 
     @Test
@@ -161,6 +171,7 @@ class OneServerTest extends OnRedisCluster {
         var writer = at(1);
         var id = say(writer, "CLIENT ID");
         say(operator, "CLIENT PAUSE 600000 WRITE");
+        awaitNodeOf(id, operator);
         send(writer, "SET paused yes");
         Await.until("the write waits",
                 () -> text(operator, "CLIENT LIST ID " + id).contains("flags=b"));
@@ -172,8 +183,11 @@ class OneServerTest extends OnRedisCluster {
     @Test
     void aMonitorSeesOtherNodesAndScriptsButNoPassword() {
         var client = at(1);
+        var id = say(client, "CLIENT ID");
+        var operator = operatorAt(2);
         var monitor = operatorAt(2);
         assertEquals("OK", say(monitor, "MONITOR"));
+        awaitNodeOf(id, operator);
         say(client, "HELLO 2 AUTH " + ApplicationUser.NAME + " " + ApplicationUser.PASSWORD);
         assertTrue(String.valueOf(read(monitor))
                 .endsWith("] \"HELLO\" \"2\" \"AUTH\" \"(redacted)\" \"(redacted)\""));
