@@ -291,6 +291,20 @@ class ScriptsTest extends NodeFixture {
     }
 
     @Test
+    void scriptsAndLibrariesOfValkeyUseTheNameServer() throws Exception {
+        assertEquals(List.of("+OK", 1L, "valkey", "9.0.0", 0x090000L), client.call("EVAL", """
+                return {server.call('set', 'k', 'v'), server == redis, server.SERVER_NAME,
+                    server.VALKEY_VERSION, server.VALKEY_VERSION_NUM}""", "0"));
+        assertEquals("ofValkey", client.call("FUNCTION", "LOAD", """
+                #!lua name=ofValkey
+                local version = server.VALKEY_VERSION
+                server.register_function('read', function(keys)
+                    return {server.call('get', keys[1]), version}
+                end)"""));
+        assertEquals(List.of("v", "9.0.0"), client.say("FCALL read 1 k"));
+    }
+
+    @Test
     void libraryKeepsNoStateBetweenCalls() throws Exception {
         assertEquals("lib", client.call("FUNCTION", "LOAD", LIBRARY));
         assertEquals(1L, client.say("FCALL count 0"));

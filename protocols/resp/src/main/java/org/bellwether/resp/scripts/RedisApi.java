@@ -16,9 +16,11 @@ import org.bellwether.resp.config.RespConfig;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// The table `redis` of scripts and functions.
+/// The table `redis` of scripts and functions, which Valkey also calls `server`.
 final class RedisApi {
     private static final long STARTED_NANOS = System.nanoTime();
+    /// The Valkey whose commands on keys a script can rely on.
+    private static final String VALKEY_VERSION = "9.0.0";
     private static final int LOG_WARNING = 3;
     private static final int LOG_NOTICE = 2;
     private static final int LOGGED_CHARS_MAX = 1_000;
@@ -93,12 +95,18 @@ final class RedisApi {
         var table = state.newTable();
         state.define(table, "log", this::log);
         defineNumbers(table, "LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING");
-        int version = 0;
-        for (var part : RespConfig.REDIS_VERSION.split("\\.", -1))
-            version = version << 8 | Integer.parseInt(part);
-        table.setField("REDIS_VERSION_NUM", (double) version);
-        table.setField("REDIS_VERSION", LuaString.of(RespConfig.REDIS_VERSION));
+        defineVersion(table, "REDIS_VERSION", RespConfig.REDIS_VERSION);
+        defineVersion(table, "VALKEY_VERSION", VALKEY_VERSION);
+        table.setField("SERVER_NAME", LuaString.of("valkey"));
         return table;
+    }
+
+    private static void defineVersion(LuaTable table, String name, String version) {
+        int number = 0;
+        for (var part : version.split("\\.", -1))
+            number = number << 8 | Integer.parseInt(part);
+        table.setField(name + "_NUM", (double) number);
+        table.setField(name, LuaString.of(version));
     }
 
     LuaTable newFunctionTable() {

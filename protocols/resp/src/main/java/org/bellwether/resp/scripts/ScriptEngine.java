@@ -58,17 +58,21 @@ final class ScriptEngine {
         functionGlobals = lua.seal(standardGlobalsWith(api.newFunctionTable()));
         var redis = api.newLibraryTable();
         state.define(redis, "register_function", registry::register);
-        var table = state.newTable();
-        table.setField("redis", redis);
         redis.setMetatable(strictMetatable());
-        libraryGlobals = lua.seal(table);
+        libraryGlobals = lua.seal(withApi(state.newTable(), redis));
     }
 
     private LuaTable standardGlobalsWith(LuaTable redis) {
         var table = lua.newStandardGlobals();
         table.setField("os", api.newOsTable());
-        table.setField("redis", redis);
-        return table;
+        return withApi(table, redis);
+    }
+
+    /// Valkey has the same table under both names.
+    private static LuaTable withApi(LuaTable globals, LuaTable redis) {
+        globals.setField("redis", redis);
+        globals.setField("server", redis);
+        return globals;
     }
 
     /// While a library loads, Redis reports a missing field of `redis` like a missing global.
