@@ -213,12 +213,9 @@ public final class FieldExpiryCommands {
     private static void setAndExpire(Invocation call) {
         var options = new FieldOptions(call).ofSet();
         var hash = StoredHash.of(call, call.key(1));
-        var mustExist = options.mustExist;
-        for (int i = options.first; mustExist != null && i < options.end; i += 2) {
-            if (mustExist == (hash.get(call.raw(i)) == null)) {
-                call.reply().flag(false);
-                return;
-            }
+        if (!meetsConditions(call, hash, options)) {
+            call.reply().flag(false);
+            return;
         }
         for (int i = options.first; i < options.end; i += 2) {
             var kept = options.keepsDates ? hash.get(call.raw(i)) : null;
@@ -229,6 +226,16 @@ public final class FieldExpiryCommands {
         if (hasDate) hash.announce("hset");
         hash.finish(hasDate ? eventOf(hash, options.dateMillis) : "hset");
         call.reply().flag(true);
+    }
+
+    private static boolean meetsConditions(Invocation call, StoredHash hash, FieldOptions options) {
+        if (options.keyMustExist != null && options.keyMustExist == (hash.size() == 0))
+            return false;
+        var mustExist = options.mustExist;
+        for (int i = options.first; mustExist != null && i < options.end; i += 2) {
+            if (mustExist == (hash.get(call.raw(i)) == null)) return false;
+        }
+        return true;
     }
 
     /// Sets a field with another date. A date that has passed deletes the field.

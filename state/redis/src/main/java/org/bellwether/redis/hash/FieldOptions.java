@@ -23,6 +23,9 @@ final class FieldOptions {
     /// Whether all fields must exist, or none; null for no condition.
     @Nullable
     Boolean mustExist;
+    /// Whether the key must exist, or must not; null for no condition. Only Valkey has these options.
+    @Nullable
+    Boolean keyMustExist;
 
     private final Invocation call;
     /// The index of the next argument.
@@ -61,13 +64,23 @@ final class FieldOptions {
 
     FieldOptions ofSet() {
         while (at < call.count()) {
-            if (acceptFields(2, COUNT_INVALID) || acceptTime("keepttl")) continue;
+            if (acceptFields(2, COUNT_INVALID) || acceptTime("keepttl") || acceptKeyCondition())
+                continue;
             if (!call.is(at, "fnx") && !call.is(at, "fxx")) throw unknownArgument();
             if (mustExist != null) throw onlyOneOf("FXX or FNX");
             mustExist = call.is(at++, "fxx");
         }
         requireFields();
         return this;
+    }
+
+    private boolean acceptKeyCondition() {
+        boolean isXx = call.isOptionSinceV5(at, "xx");
+        if (!isXx && !call.isOptionSinceV5(at, "nx")) return false;
+        if (keyMustExist != null && keyMustExist != isXx) throw CommandError.syntax();
+        keyMustExist = isXx;
+        at++;
+        return true;
     }
 
     /// @param width the number of arguments for each field

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Redis 7.0 has no expiring fields, so the expected replies are those of Redis 8.8.
+/// The expected replies are those of Redis 8.8.
 class FieldExpiryTest {
     private static final Bytes KEY = Bytes.utf8("h");
 
@@ -70,6 +70,19 @@ class FieldExpiryTest {
         expect("a 2.5 b 0 c 0", "HGETALL h");
     }
 
+    /// The replies of Valkey 9.1.
+    @Test
+    void nxAndXxAreConditionsOnTheKey() {
+        expect("0", "", "HSETEX h XX FIELDS 1 a 1");
+        expect("0", "", "HSETEX h NX FXX FIELDS 1 a 1");
+        expect("1", "HSETEX h NX PX 10 FIELDS 1 a 1");
+        expect("0", "", "HSETEX h NX FIELDS 1 b 2");
+        expect("1", "HSETEX h XX XX FNX PX 10 FIELDS 1 b 2");
+        node.pass(10);
+        expect("0", "HSETEX h XX FIELDS 1 c 3");
+        expect("1", "HSETEX h NX FIELDS 1 c 3");
+    }
+
     @Test
     void optionsMayFollowTheFields() {
         expect("1", "HSETEX h FIELDS 2 a 1 EX 2 EX 5 FNX");
@@ -105,7 +118,7 @@ class FieldExpiryTest {
             "HGETEX h EX 1 PERSIST FIELDS 1 a | Only one of EX",
             "HSETEX h EX 1 KEEPTTL FIELDS 1 a 1 | Only one of EX",
             "HSETEX h FNX FXX FIELDS 1 a 1 | Only one of FXX",
-            "HSETEX h FNX EX 1 PX | Only one of EX", "HSETEX h NX FIELDS 1 a 1 | unknown argument",
+            "HSETEX h FNX EX 1 PX | Only one of EX", "HSETEX h NX XX FIELDS 1 a 1 | syntax",
             "HSETEX h FIELDS 0 a 1 | invalid number", "HSETEX h FIELDS 1 a 1 b | unknown argument",
             "HGETEX h FIELDS 1 a EX | missing expire time", "HSETEX h FIELDS 2 a 1 | wrong number"})
     void wrongArgumentsChangeNothing(String line, String error) {
