@@ -10,7 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import org.bellwether.disk.Directories;
 import org.bellwether.server.directory.AtomicFile;
-import org.jspecify.annotations.Nullable;
 
 /// Small files that make Redis exit with advice, where it would otherwise start empty on a node's
 /// volume. They hold no data, so the node treats them as absent.
@@ -27,23 +26,16 @@ final class RedisGuard {
 
     /// Stops a Redis with `appendonly yes`, which never reads the RDB file. The guard has the name
     /// from before Redis 7, so a job that copies the AOF's directory still fails.
-    ///
-    /// @return the new guard's path; null if the name is in use
-    static @Nullable Path placeForAof(RedisFiles files) throws IOException {
+    static void placeForAof(RedisFiles files) throws IOException {
         var file = files.dir().resolve(files.appendfilename());
-        if (Files.exists(file, NOFOLLOW_LINKS)) return null;
-        AtomicFile.replace(file, AOF);
-        return file;
+        if (!Files.exists(file, NOFOLLOW_LINKS)) AtomicFile.replace(file, AOF);
     }
 
     /// Stops a Redis that finds no RDB file. Redis 7 reads the manifest even without `appendonly`.
-    ///
-    /// @return the new guard's path; null if none is needed, or the name is in use
-    static @Nullable Path placeForDump(RedisFiles files) throws IOException {
-        return files.appendonly()
-                ? null
-                : placeDirectory(files.dir().resolve(files.appenddirname()),
-                        files.appendfilename() + MANIFEST);
+    static void placeForDump(RedisFiles files) throws IOException {
+        if (files.appendonly()) return;
+        placeDirectory(files.dir().resolve(files.appenddirname()),
+                files.appendfilename() + MANIFEST);
     }
 
     /// Stops an earlier Redis, which cannot read a directory. A job may copy one without an error,
@@ -52,11 +44,10 @@ final class RedisGuard {
         if (!files.appendonly()) placeDirectory(files.dump(), "README");
     }
 
-    private static @Nullable Path placeDirectory(Path directory, String name) throws IOException {
-        if (Files.exists(directory, NOFOLLOW_LINKS) && !isEmptyDirectory(directory)) return null;
+    private static void placeDirectory(Path directory, String name) throws IOException {
+        if (Files.exists(directory, NOFOLLOW_LINKS) && !isEmptyDirectory(directory)) return;
         Directories.create(directory);
         AtomicFile.replace(directory.resolve(name), NOTE);
-        return directory.resolve(name);
     }
 
     private static boolean isEmptyDirectory(Path path) throws IOException {

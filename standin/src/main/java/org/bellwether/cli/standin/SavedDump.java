@@ -19,15 +19,14 @@ import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.disk.Directories;
 import org.bellwether.redis.dump.RdbFileWriter;
 import org.bellwether.redis.dump.RdbFormat;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// Replaces Redis's RDB file with the node's data.
 ///
 /// The node learns the checksum of the new file before that gets its name. So after a crash, the
-/// [RedisVolume] accepts either file, and so does an earlier release. Files that this cluster has
-/// not written move aside, where neither a backup job nor Redis takes them for current data. A
-/// [RedisGuard] takes the place of each file without which Redis would start empty.
+/// [RedisVolume] accepts either file. Files that this cluster has not written move aside, where
+/// neither a backup job nor Redis takes them for current data. A [RedisGuard] takes the place of
+/// each file without which Redis would start empty.
 final class SavedDump implements DumpFile {
     /// An import ignores names that begin like those of Redis's unfinished files.
     private static final String TEMPORARY = "temp-bellwether.part";
@@ -154,7 +153,7 @@ final class SavedDump implements DumpFile {
     public void withdraw(String cluster) throws IOException {
         boolean isOfRedis6 = originalsOf(files).areOlderThanRedis7();
         try {
-            accept(RedisGuard.placeForDump(files));
+            RedisGuard.placeForDump(files);
         } finally {
             moveDumpAside(cluster);
         }
@@ -194,23 +193,15 @@ final class SavedDump implements DumpFile {
         return true;
     }
 
-    /// The earlier release, to which a cluster can go back, refuses files that it does not know.
-    private void accept(@Nullable Path guard) throws IOException {
-        if (guard == null) return;
-        RedisChecksums.storedIn(nodeDir)
-                .and(RedisChecksums.of(guard, files.dir().relativize(guard).toString()))
-                .storeIn(nodeDir);
-    }
-
     /// A node writes no AOF, so one that Redis has left is stale from the first write on.
     private void retireAof() {
         try {
             moveAside(files.appendfilename());
-            accept(RedisGuard.placeForAof(files));
+            RedisGuard.placeForAof(files);
             if (Files.isRegularFile(path()))
                 RedisGuard.remove(files.dir().resolve(files.appenddirname()));
             moveAside(files.appenddirname());
-            if (!Files.isRegularFile(path())) accept(RedisGuard.placeForDump(files));
+            if (!Files.isRegularFile(path())) RedisGuard.placeForDump(files);
         } catch (IOException failed) {
             LoggerFactory.getLogger("bell").warn("cannot keep Redis from starting empty in {}: {}",
                     files.dir(), FailureReason.of(failed));
