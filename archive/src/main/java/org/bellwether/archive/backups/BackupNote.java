@@ -30,8 +30,6 @@ public final class BackupNote {
     /// The name of the note.
     public static final String NAME = "backups";
     private static final int ERROR_CHARS_MAX = 400;
-    /// A new uploader has this long to set [Field#SYNC_KNOWN].
-    private static final long TAKEOVER_MILLIS = 10_000;
 
     private final BackupSchedule schedule;
     private final SortedMap<String, String> lines;
@@ -56,14 +54,13 @@ public final class BackupNote {
         FULL_INDEX,
         /// The moment that it holds.
         FULL_TIME,
-        /// Its index, a space, and its stored size. An earlier binary advances [#FULL_INDEX] without it.
+        /// Its index, a space, and its stored size. It counts while that is [#FULL_INDEX].
         FULL_BYTES,
         /// When its check ended.
         CHECKED,
         /// All nodes keep the entries after this index.
         LOG_INDEX,
-        /// An index, a space, and the revision there. It counts while that is [#LOG_INDEX], which an
-        /// earlier binary advances without it.
+        /// An index, a space, and the revision there. It counts while that is [#LOG_INDEX].
         LOG_REVISION,
         /// The [time][LogPart#untilMillis] up to which the log is uploaded.
         LOG_TIME,
@@ -77,7 +74,7 @@ public final class BackupNote {
         SYNC_WANTED,
         /// The last of these requests that has succeeded or failed.
         SYNC_DONE,
-        /// Equals [#CHOSEN] if the uploader's binary knows these requests.
+        /// Equals [#CHOSEN] once the uploader has started. Until then, release 0.7.0 makes no request.
         SYNC_KNOWN,
         /// Why the last attempt at a backup, or at deleting old ones, has failed.
         FULL_ERROR,
@@ -319,12 +316,6 @@ public final class BackupNote {
     /// Whether a request of [#syncing] waits for the uploader.
     public boolean isSyncing() {
         return number(Field.SYNC_WANTED) > number(Field.SYNC_DONE);
-    }
-
-    /// Whether the uploader may answer [#syncing]. One with an earlier binary ignores it.
-    public boolean canSync(long nowMillis) {
-        return number(Field.SYNC_KNOWN) == number(Field.CHOSEN)
-                || isRecent(Field.CHOSEN, nowMillis, TAKEOVER_MILLIS);
     }
 
     /// Whether a backup is under way, or is asked for and has not failed.

@@ -38,9 +38,4 @@ class BackupNoteTest {
     void backupFromTheFutureCountsAsOld() {
         assertEquals(Duration.ofDays(3650), note.with(Field.FULL_TIME, FUTURE).age(NOW));
     }
-
-    @Test
-    void uploaderThatWasChosenInTheFutureIsNotAwaited() {
-        assertFalse(note.with(Field.CHOSEN, FUTURE).canSync(NOW));
-    }
 }

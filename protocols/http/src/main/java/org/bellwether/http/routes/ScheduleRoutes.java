@@ -151,7 +151,7 @@ public final class ScheduleRoutes {
                 .with("log_until", time(note.number(Field.LOG_TIME)))
                 .with("last_gap", time(note.number(Field.GAP)))
                 .with("health", note.health(store).label())
-                .with("syncing", note.canSync(store.clusterMillis()) ? note.isSyncing() : null)
+                .with("syncing", note.isSyncing())
                 .with("warnings", note.failuresOf(SelfCheck.BACKUP_LOCATION, store).stream()
                         .map(CheckFailure::description).toList())
                 .with("error", errorOf(note)).reply();
