@@ -107,7 +107,7 @@ public sealed interface Read extends StoreRequest
     }
 
     /// Like [Inspect], but it measures a collection by a sample of its elements. The other reads give
-    /// a rough size. In a transaction it needs cluster version 10.
+    /// a rough size.
     record Measure(Bytes key) implements Plain {
         public Measure {
             Objects.requireNonNull(key, "key");

@@ -64,7 +64,7 @@ public enum Setting {
     /// hold no jobs: `yes` or `no`.
     REDELIVER_ALL(Effect.AT_COMMIT, "no", Setting::yesOrNo),
     /// Whether the jobs of known libraries, and blocking pops from lists, are redelivered if a node
-    /// fails: `yes` or `no`. Before cluster version 10, the default is `no`.
+    /// fails: `yes` or `no`.
     REDELIVER_AUTO(Effect.AT_COMMIT, "yes", Setting::yesOrNo),
     /// Key prefixes that never get redelivery, separated by spaces. They override the other
     /// settings for redelivery.

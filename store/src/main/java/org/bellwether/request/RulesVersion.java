@@ -45,7 +45,7 @@ public final class RulesVersion {
     /// The version of the next release.
     public static final int V11 = 11;
     /// The version of the previous release, and the oldest in which this program serves clients.
-    public static final int FLOOR = V9;
+    public static final int FLOOR = V10;
     /// The newest version that this program applies.
     public static final int NEWEST = V11;
 
@@ -58,8 +58,8 @@ public final class RulesVersion {
                 : stored.with(new SettingsEdit(Map.of(Setting.REDELIVER_AUTO, "no")));
     }
 
-    /// Whether backups without encryption have the keys of the CAs. The release before version 10
-    /// needs them for a restore, and a cluster may still go back to it.
+    /// Whether backups without encryption have the keys of the CAs. Releases before version 10
+    /// need them for a restore, and data below the floor may still go back to such a release.
     public static boolean backsUpCaKeys(int version) {
         return version < V10;
     }

@@ -30,7 +30,7 @@ public record BackupSchedule(ArchiveLocation to, @Nullable Path keyFile, Duratio
     private static final int PATH_CHARS_MAX = 1024;
     /// Leaves the decision to the date while that is right.
     private static final Duration LATE_MAX = Duration.ofMinutes(1);
-    /// Six digits and a unit: nodes of release 0.6.0 read no longer time from a stored schedule.
+    /// Six digits and a unit: nodes of release 0.7.0 read no longer time from a stored schedule.
     private static final int TIME_CHARS_MAX = 7;
 
     /// Parses the texts of [#fields]. Absent ones have their defaults, and unknown ones are ignored.

@@ -11,7 +11,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.checks.NodeIntegrity.TableState;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.memory.MemoryAccount;
@@ -56,7 +55,6 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RequestPart;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableCorruption;
 import org.bellwether.store.KeySelection;
@@ -138,7 +136,7 @@ final class NodeWiring {
         // Memory, and messages between nodes.
         this.memory = new MemoryAccount(MemoryBudget.of(settings.heapBytes(), 0));
         this.heaps = new MemberHeaps(settings, context);
-        this.versions = new PeerVersions(checks, cycles::knownVersion);
+        this.versions = new PeerVersions(checks, parts.state().machine()::version);
         this.olderLeader = new OlderLeaderWatch(local, context);
         this.sender = new PeerSender(transport, platform, limits, context, versions);
         this.assembler = new MessageAssembler(transport, loop, context,
@@ -250,19 +248,10 @@ final class NodeWiring {
             return store;
         }
 
-        /// Only a cluster with version 10 lets a node drop its tables.
-        int knownVersion() {
-            var machine = parts.state().machine();
-            return machine.isBelowFloor() && maintenance.repair().tables() == TableState.DROPPED
-                    ? RulesVersion.V10
-                    : machine.version();
-        }
-
-        /// Until version 10, the node can go back to a release that knows no gaps. And gaps would use up
+        /// Below the floor, the node can go back to a release that knows no gaps. And gaps would use up
         /// the log that is held for a backup or a snapshot.
         boolean allowsGaps() {
-            return parts.state().machine().version() >= RulesVersion.V10
-                    && !maintenance.isLogHeld();
+            return !parts.state().machine().isBelowFloor() && !maintenance.isLogHeld();
         }
 
         /// The start and the repair of the storage apply entries from the log on disk.
@@ -457,7 +446,7 @@ final class NodeWiring {
 
         @Override
         public boolean isUnderstoodBy(NodeId peer) {
-            return versions.knowsFloor(peer);
+            return versions.isRecent(peer);
         }
 
         @Override

@@ -95,7 +95,7 @@ public final class PeerCodec {
     private static final int NODE_HEALTH_BYTES = 16 + 8 + 1;
     private static final int HEAP_BYTES = 16 + 8;
     private static final int LEASE_TIME_BYTES = 8 + 8 + 8;
-    /// Release 0.6.0 reads the addressee of a forward as a term only with this bit.
+    /// The released format of a forward has this bit, which the receiver ignores.
     private static final int TERM_FLAG = Addressee.LeaderOfTerm.TERM_MASK + 1;
 
     private static final int ACK_LEADER = 1;

@@ -44,7 +44,7 @@ public sealed interface PeerMessage {
     /// @param oldestUnanswered the sender has all outcomes of the forwards before this ID; or
     ///                      [#NO_RECEIPTS], as for a change of the membership
     /// @param seenMillis    the cluster's elapsed time at which the sender last saw all clients of
-    ///                      these writes; or [#UNSEEN], which it is before version 10
+    ///                      these writes; or [#UNSEEN], which it is below the floor
     record Forward(long id, Addressee addressee, int timeoutMillis, Ack ack,
             List<byte[]> commands, long oldestUnanswered,
             List<Caller> callers, long seenMillis) implements PeerMessage {
@@ -81,11 +81,6 @@ public sealed interface PeerMessage {
         public boolean wantsReceipts() {
             return oldestUnanswered != NO_RECEIPTS;
         }
-
-        @Override
-        public int firstVersion() {
-            return seenMillis == UNSEEN ? RulesVersion.FLOOR : RulesVersion.V10;
-        }
     }
 
     /// Outcomes of the writes in a [Forward], in any order, each as soon as it is known.
@@ -102,20 +97,10 @@ public sealed interface PeerMessage {
     /// Asks which writes of a [Forward] are still wanted, because it has arrived late.
     ///
     /// @param askedNanos by the leader's clock
-    record LateForward(long id, long askedNanos) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V10;
-        }
-    }
+    record LateForward(long id, long askedNanos) implements PeerMessage {}
 
     /// Answers a [LateForward] with the writes whose clients are still there.
-    record WantedWrites(long id, long askedNanos, List<Integer> indexes) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V10;
-        }
-    }
+    record WantedWrites(long id, long askedNanos, List<Integer> indexes) implements PeerMessage {}
 
     /// The time that the leader has spent on writes of a [Forward] that names its callers. It
     /// leaves with their entry, because a receipt can answer a caller before the reply does.
@@ -156,16 +141,11 @@ public sealed interface PeerMessage {
     /// @param full           whether the node accepts only writes for which space is reserved
     /// @param starved        whether the node gets too little processor time
     /// @param hasWaitingClients whether clients wait for admission
-    /// @param hasHeadroom    whether its disk is far from full; only under version 10
+    /// @param hasHeadroom    whether its disk is far from full; false below the floor
     record Health(int unsyncedMillis, boolean full, boolean starved,
             boolean hasWaitingClients, boolean hasHeadroom) implements OfNodes {
         public Health(int unsyncedMillis, boolean full, boolean starved) {
             this(unsyncedMillis, full, starved, false, false);
-        }
-
-        @Override
-        public int firstVersion() {
-            return hasHeadroom ? RulesVersion.V10 : RulesVersion.FLOOR;
         }
     }
 
@@ -199,22 +179,10 @@ public sealed interface PeerMessage {
 
     /// The state of the sender's data and scrub. It goes to all nodes, because each may
     /// lead next.
-    record Integrity(NodeIntegrity state) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return state.tables() == NodeIntegrity.TableState.DROPPED
-                    ? RulesVersion.V10
-                    : RulesVersion.FLOOR;
-        }
-    }
+    record Integrity(NodeIntegrity state) implements PeerMessage {}
 
     /// Messages by which a node gets permission to delete its tables.
-    sealed interface OfDrops extends PeerMessage {
-        @Override
-        default int firstVersion() {
-            return RulesVersion.V10;
-        }
-    }
+    sealed interface OfDrops extends PeerMessage {}
 
     /// Asks the leader for a [DropPermit].
     record DropRequest(long id) implements OfDrops {}
@@ -248,7 +216,7 @@ public sealed interface PeerMessage {
 
     /// A published message for the subscribers of the receiving node. It may be lost.
     ///
-    /// @param count      includes this message; null from a node of 0.6.0 that is catching up
+    /// @param count      includes this message; null from a release below the floor
     /// @param afterIndex the entry whose messages come first; 0 for none
     record Published(byte[] channel, byte[] message, @Nullable PublishedCount count,
             long afterIndex) implements PeerMessage {
@@ -346,12 +314,7 @@ public sealed interface PeerMessage {
     ///
     /// @param full where a push of unknown origin was refused; all keys if the write can be
     ///             about any job
-    record WorkerRefused(KeySelection full) implements PeerMessage {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V10;
-        }
-    }
+    record WorkerRefused(KeySelection full) implements PeerMessage {}
 
     /// The sender may pause, because it holds large requests or is throttled.
     record Strained() implements PeerMessage {}
@@ -373,21 +336,11 @@ public sealed interface PeerMessage {
 
     /// The first response of a transfer.
     ///
-    /// @param bytes about the disk space that the snapshot needs; 0 before version 10
-    record SnapshotBegin(long transfer, SnapshotHead head, long bytes) implements OfSnapshot {
-        @Override
-        public int firstVersion() {
-            return bytes > 0 ? RulesVersion.V10 : RulesVersion.FLOOR;
-        }
-    }
+    /// @param bytes about the disk space that the snapshot needs; 0 if its version is below the floor
+    record SnapshotBegin(long transfer, SnapshotHead head, long bytes) implements OfSnapshot {}
 
     /// The receiver has no space for the snapshot.
-    record SnapshotDeclined(long transfer) implements OfSnapshot {
-        @Override
-        public int firstVersion() {
-            return RulesVersion.V10;
-        }
-    }
+    record SnapshotDeclined(long transfer) implements OfSnapshot {}
 
     /// @param rows rows in key order, from a [org.bellwether.storage.SliceEncoder]
     /// @param last whether this is the last slice

@@ -1,13 +1,10 @@
 package org.bellwether.node;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import java.util.UUID;
 import org.bellwether.api.NodeId;
-import org.bellwether.node.loop.BrokenInvariantException;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
@@ -24,8 +21,8 @@ class PeerVersionsTest {
 
     @Test
     void belowTheFloorAPeerGetsAllMessagesOnlyWhileItIsKnownToReadThem() {
-        var versions = at(RulesVersion.V8);
-        assertFalse(versions.received(PEER, new PeerMessage.Report(RulesVersion.V8, null)));
+        var versions = at(RulesVersion.V9);
+        assertFalse(versions.received(PEER, new PeerMessage.Report(RulesVersion.V9, null)));
         assertFalse(versions.received(PEER, PING));
         assertFalse(versions.maySend(PEER, PING));
         assertTrue(versions.maySend(PEER, new PeerMessage.Report(RulesVersion.NEWEST, null)));
@@ -38,15 +35,5 @@ class PeerVersionsTest {
 
         versions.disconnected(PEER);
         assertFalse(versions.maySend(PEER, PING));
-    }
-
-    @Test
-    void messageOfALaterVersionFailsTheCheck_unlessAPeerHasSentOne() {
-        var versions = at(RulesVersion.FLOOR);
-        var answer = new PeerMessage.WantedWrites(1, 1, List.of());
-        assertThrows(BrokenInvariantException.class, () -> versions.maySend(PEER, answer));
-
-        assertFalse(versions.received(PEER, new PeerMessage.LateForward(1, 1)));
-        assertTrue(versions.maySend(PEER, answer));
     }
 }

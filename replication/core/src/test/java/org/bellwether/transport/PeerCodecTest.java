@@ -42,13 +42,11 @@ class PeerCodecTest {
         assertTrue(kinds.containsAll(kindsOf(Message.class)));
     }
 
-    /// The last type of release 0.6.0 is `LATE_JOBS`, and that of 0.7.0 is `DROP_PERMIT`.
+    /// The last type of release 0.7.0 is `DROP_PERMIT`.
     @Test
     void newMessageClaimsNoReleasedVersion() {
         for (var message : new RandomMessages(1, 1).peerMessages()) {
             int type = PeerCodec.encode(message).toBytes()[PeerCodec.PREFIX_BYTES] & 0xff;
-            assertTrue(type <= PeerCodec.LATE_JOBS || !message.isKnownIn(RulesVersion.V9),
-                    message::toString);
             assertTrue(type <= PeerCodec.DROP_PERMIT || !message.isKnownIn(RulesVersion.V10),
                     message::toString);
         }

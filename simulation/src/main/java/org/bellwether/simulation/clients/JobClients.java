@@ -297,7 +297,7 @@ public final class JobClients {
                 world.counts().count(FaultCounts.Kind.JOBS_DROPPED);
                 return;
             }
-            if (take.needsRecord() && host.rulesVersion() >= RulesVersion.V10)
+            if (take.needsRecord())
                 record(jobs);
             else
                 work(jobs);

@@ -22,7 +22,7 @@ public record BinaryVersions(int stored, int first, int last) {
         return switch (chance.below(20)) {
             case 0 -> belowFloor(RulesVersion.V3);
             case 1 -> belowFloor(RulesVersion.V4);
-            case 2 -> belowFloor(RulesVersion.V8);
+            case 2 -> belowFloor(RulesVersion.V9);
             case 3, 4, 5 -> new BinaryVersions(NEW, RulesVersion.FLOOR, RulesVersion.NEWEST);
             case 6 -> new BinaryVersions(NEW, RulesVersion.FLOOR, RulesVersion.FLOOR);
             default -> NEWEST;

@@ -45,7 +45,6 @@ import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowReader;
 import org.bellwether.store.HistoryState;
 import org.bellwether.store.ImportedRange;
-import org.bellwether.store.Quota;
 import org.jspecify.annotations.Nullable;
 
 /// Executes single commands on the rows of one entry. Each sees the changes of the previous ones.
@@ -239,10 +238,6 @@ public final class CommandExecutor implements RunningWrite {
     Outcome editSettings(SettingsEdit edit) {
         var before = keyspace.catalog().storedSettings();
         var after = before.with(edit);
-        if (version < RulesVersion.V10 && !Quota.allIn(after).isEmpty()) {
-            return new Outcome.Refused(new Refusal.Conflict("quotas need cluster version 10;"
-                    + " upgrade all nodes, and run `bell upgrade`"));
-        }
         if (!after.equals(before)) keys.apply(new Mutation.Configure(after));
         return reader.applied(Result.Done.DONE);
     }
@@ -276,12 +271,12 @@ public final class CommandExecutor implements RunningWrite {
         return reader.applied(Result.Done.DONE);
     }
 
-    /// An import keeps its range until it ends. The program of an earlier release would drop the range
-    /// from the note, and take all keys for its own.
+    /// An import keeps its range until it ends. The `bell import` of an earlier release would drop
+    /// the range from the note, and take all keys for its own.
     private @Nullable String refusalOfRange(NoteEdit edit) {
         var next = ImportedRange.inNote(edit.value());
-        if (edit.value().startsWith(Settings.RANGE) && (next == null || version < RulesVersion.V10))
-            return "this range is invalid, or needs cluster version 10";
+        if (edit.value().startsWith(Settings.RANGE) && next == null)
+            return "this range is invalid";
         return edit.expected().isEmpty() || edit.value().isEmpty()
                 || Objects.equals(next, keyspace.catalog().importedRange())
                         ? null

@@ -174,7 +174,7 @@ class InstallationTest {
     @Test
     void fromTheReleasedChart_back_andForwardAgain() throws IOException {
         try (var release = new HelmRelease(kubernetes, "chart-previous")) {
-            installReleasedChart(release, PREVIOUS, "9943e6e6");
+            installReleasedChart(release, PREVIOUS, "8f4cea5f7");
             var cluster = release.clusterId();
             var upgrade = "helm upgrade bellwether packaging/chart" + VALUES;
             try (var traffic = new JobTraffic(kubernetes, release,

@@ -59,7 +59,7 @@ import redis.clients.jedis.params.SetParams;
 @Timeout(600)
 class RollingUpgradeTest {
     private static final List<Integer> NODES = List.of(1, 2, 3);
-    private static final OldRelease PREVIOUS = OldRelease.V0_6_0;
+    private static final OldRelease PREVIOUS = OldRelease.V0_7_0;
     private static final long LIFETIME_MILLIS = Duration.ofHours(1).toMillis();
     /// The first release cannot store it.
     private static final long FAR_DATE = 9_223_372_036_854_770_000L;
@@ -75,7 +75,7 @@ class RollingUpgradeTest {
     @BeforeAll
     @Timeout(1_800)
     static void buildReleases() {
-        Stream.of(OldRelease.FIRST, OldRelease.V0_1_0, OldRelease.V0_5_0, PREVIOUS)
+        Stream.of(OldRelease.FIRST, OldRelease.V0_1_0, OldRelease.V0_6_0, PREVIOUS)
                 .forEach(OldRelease::jar);
     }
 
@@ -271,7 +271,7 @@ class RollingUpgradeTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"FIRST", "V0_1_0", "V0_5_0"})
+    @EnumSource(names = {"FIRST", "V0_1_0", "V0_6_0"})
     void nodeExitsBesideAnOlderRelease_whichGoesOn(OldRelease release) {
         create(release);
         transferTo(1);
@@ -300,7 +300,7 @@ class RollingUpgradeTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"FIRST", "V0_5_0"})
+    @EnumSource(names = {"FIRST", "V0_6_0"})
     void nodeDoesNotJoinAnOlderCluster(OldRelease release) {
         start(1, release::start, "--new");
         ask(1, client -> client.set("key", "value"));
@@ -313,7 +313,7 @@ class RollingUpgradeTest {
 
     /// Only the upgraded node has the last write, so only it can be elected.
     @ParameterizedTest
-    @EnumSource(names = {"FIRST", "V0_5_0"})
+    @EnumSource(names = {"FIRST", "V0_6_0"})
     void leaderWithoutAnUpgradedMajorityExits_andRaisesNothing(OldRelease release) {
         create(release);
         transferTo(1);

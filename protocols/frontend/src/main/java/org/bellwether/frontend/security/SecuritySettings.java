@@ -25,7 +25,6 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
     private static final int WITHOUT_ACL = 0;
     private static final int PLAIN_ACL = 1;
     private static final int DETAILED_ACL = 2;
-    /// From cluster version 10 on.
     private static final int ACL_WITH_DATABASES = 3;
     /// The bits that are set if their commands are forbidden. Settings that do not know them allow the commands.
     private static final int INVERTED_BITS = bit(CommandKind.SCRIPTING);
@@ -69,11 +68,6 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
     /// Whether a user can log in and administer the cluster.
     boolean hasAdmin() {
         return users.stream().anyMatch(user -> user.isAdmin() && !user.passwords().isEmpty());
-    }
-
-    /// Whether a user is limited to databases, which release 0.6.0 cannot read.
-    public boolean limitsDatabases() {
-        return users.stream().anyMatch(user -> !user.aclRules().databases().isAll());
     }
 
     public SecuritySettings withRequired(boolean nowRequired) {

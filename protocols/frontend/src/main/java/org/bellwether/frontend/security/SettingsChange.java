@@ -11,7 +11,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.SecurityRecord;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.store.KeyValueStore;
 import org.bellwether.store.PatientCaller;
 
@@ -77,11 +76,6 @@ public final class SettingsChange {
             var changed = change.apply(settings);
             if (settings.hasAdmin() && !changed.hasAdmin()) {
                 refuse(new Refusal.Conflict("the cluster would have no administrator left"));
-                return;
-            }
-            if (changed.limitsDatabases() && store.cluster().rules().version() < RulesVersion.V10) {
-                refuse(new Refusal.Conflict("a user with databases needs cluster version 10;"
-                        + " upgrade all nodes, and run `bell upgrade`"));
                 return;
             }
             next = before.next(changed.encode());

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 record ScriptInput(Options options, String user, List<WatchedKey> watches, List<Call> calls,
         @Nullable Bytes popId) {
     private static final int FORMAT = 1;
-    /// A leader with 0.6.0 tells the time of the run only with this bit.
-    private static final int TIMED = 16;
 
     /// The settings of the client and its port.
     ///
@@ -28,10 +26,11 @@ record ScriptInput(Options options, String user, List<WatchedKey> watches, List<
             boolean tracksReads) {
         private int bits() {
             return (isResp3 ? 1 : 0) | (allowsFlush ? 2 : 0) | (isOnClusterPort ? 4 : 0)
-                    | (tracksReads ? 8 : 0) | TIMED;
+                    | (tracksReads ? 8 : 0);
         }
 
         private static Options of(int bits) {
+            // Release 0.7.0 sets the bit 16, which has no meaning.
             if (bits >= 32) throw new IllegalArgumentException("unknown options " + bits);
             return new Options((bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0);
         }

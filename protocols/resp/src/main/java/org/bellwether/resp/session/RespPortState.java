@@ -47,7 +47,6 @@ public final class RespPortState {
 
     private PortLogins logins;
     private @Nullable NodeId lastLeader;
-    private int clusterVersion;
     private long lastLeaderNanos;
     /// Set by the thread that binds the port.
     private volatile int port;
@@ -113,13 +112,6 @@ public final class RespPortState {
 
     public RedisStore store() {
         return store;
-    }
-
-    /// Whether the cluster has this version. It asks only until then, because that takes a view of
-    /// all members.
-    public boolean hasVersion(int version) {
-        if (clusterVersion < version) clusterVersion = store.cluster().rules().version();
-        return clusterVersion >= version;
     }
 
     public RespNode node() {

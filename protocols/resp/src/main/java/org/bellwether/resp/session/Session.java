@@ -3,12 +3,10 @@ package org.bellwether.resp.session;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Read;
 import org.bellwether.api.Settings;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.toolkit.Arguments;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.permissions.OpenSentinel;
 import org.bellwether.resp.pubsub.Subscriptions;
@@ -127,11 +125,6 @@ public final class Session implements CommandContext {
     @Override
     public boolean isOnClusterPort() {
         return server.config().cluster();
-    }
-
-    @Override
-    public Read.Plain measure(Bytes key) {
-        return server.hasVersion(RulesVersion.V10) ? new Read.Measure(key) : describe(key);
     }
 
     @Override

@@ -129,7 +129,7 @@ final class NodeHealth {
                         || storage.isCongested() && storage.isFull(),
                 pauses.isStarved(),
                 doClientsWait.getAsBoolean(),
-                hasHeadroom() && storage.metadata().version() >= RulesVersion.V10);
+                hasHeadroom() && storage.metadata().version() >= RulesVersion.FLOOR);
     }
 
     /// Whether this node's disk lets it take only deletes. A full heap does not count, because the

@@ -180,7 +180,8 @@ public final class SnapshotSource implements TableReader {
     /// The files also hold rows that are deleted. Counting the live ones reads them all, so that
     /// waits until a receiver is short of space.
     private long bytesOf(SnapshotHead head) {
-        if (head.metadata().version() < RulesVersion.V10) return 0;
+        // The receiver may run an older release, which reads no size.
+        if (head.metadata().version() < RulesVersion.FLOOR) return 0;
         var rows = wasDeclined ? liveRows.get() : null;
         return Math.max(1, Math.min(storage.space().copyBytes(),
                 rows == null ? Long.MAX_VALUE : rows.bytes()));

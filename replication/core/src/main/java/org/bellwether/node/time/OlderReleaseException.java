@@ -11,6 +11,6 @@ public final class OlderReleaseException extends Exception {
         super(peer + " runs an older release, and the cluster has version " + clusterVersion
                 + ". A rolling upgrade needs version " + RulesVersion.FLOOR + ". Either take a"
                 + " backup, stop all nodes, install this release on all, and start them; or start"
-                + " the older release here again, upgrade to 0.6.0, and run `bell upgrade` first");
+                + " the older release here again, upgrade to 0.7.0, and run `bell upgrade` first");
     }
 }

@@ -14,7 +14,6 @@ import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.SentForward;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.Addressee;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Forward;
@@ -121,7 +120,7 @@ final class ForwardedWrites {
                         ? sent.oldestUnanswered()
                         : Forward.NO_RECEIPTS,
                 changesTables ? callers : List.of(),
-                machine.version() >= RulesVersion.V10 && changesTables
+                changesTables && !machine.isBelowFloor()
                         ? context.now().elapsedMillis() - absentNanos / 1_000_000
                         : Forward.UNSEEN);
         // Later writes must not wait for a transfer of leadership: its reply comes only after the

@@ -31,7 +31,7 @@ class FloorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {RulesVersion.V3, RulesVersion.V4, RulesVersion.V8})
+    @ValueSource(ints = {RulesVersion.V3, RulesVersion.V4, RulesVersion.V9})
     void majorityRaisesTheVersionWithoutTheThirdNode(int version) throws Exception {
         try (var cluster = LocalCluster.belowFloor(directory, 3, version)) {
             var alone = cluster.start(cluster.founders().get(0));
@@ -57,7 +57,7 @@ class FloorTest {
     /// Deletes wait for the marker, so it must not wait for them.
     @Test
     void fullStorageDoesNotHoldBackTheMarker() throws Exception {
-        try (var cluster = LocalCluster.belowFloor(directory, 3, RulesVersion.V8)) {
+        try (var cluster = LocalCluster.belowFloor(directory, 3, RulesVersion.V9)) {
             cluster.beforeStart = node -> node.storage.lacksRoom = true;
             for (var member : cluster.founders())
                 cluster.start(member);

@@ -278,7 +278,7 @@ public class MachineUpgradeTest {
         }
     }
 
-    /// Release 0.6.0 leaves the note as it is.
+    /// A leader with an older binary may leave the note as it is.
     @Test
     void termWithoutARenewalVoidsTheAnnouncement() throws Exception {
         try (var cluster = new LocalCluster(directory, 1)) {

@@ -39,11 +39,6 @@ public interface PlanContext {
         return new Read.Inspect(key);
     }
 
-    /// Like [#describe], for a command that shows the size of a collection.
-    default Read.Plain measure(Bytes key) {
-        return new Read.Measure(key);
-    }
-
     /// Returns the form of a condition for a command whose reply does not show the old value.
     default Condition withoutValue(Condition condition) {
         return condition instanceof Condition.Absent ? Condition.VACANT : condition;

@@ -110,7 +110,7 @@ public final class ObjectCommands {
         if (arguments.count() != 3 && !sampled) throw CommandError.syntax();
         if (sampled && arguments.integer(4) < 0) throw CommandError.syntax();
         long key = arguments.bytes(2).length();
-        return about(context.measure(arguments.bytes(2)), (value, out) -> out
+        return about(new Read.Measure(arguments.bytes(2)), (value, out) -> out
                 .integer(key + value.bytes() + ROW_BYTES));
     }
 }
