@@ -1,25 +1,49 @@
 package org.bellwether.archive.importing.copy;
 
+import java.util.function.LongSupplier;
 import org.bellwether.store.ImportedRange;
 
 /// Describes how far a copy is, with its rate and the time that is left.
 public final class CopyProgress {
-    private long startedNanos = System.nanoTime();
+    private final LongSupplier clock;
+    private long startedNanos;
+    private long startCount;
+    private double startShare;
 
-    /// Leaves the time so far out of the rate.
+    public CopyProgress() {
+        this(System::nanoTime);
+    }
+
+    /// @param clock in nanoseconds
+    public CopyProgress(LongSupplier clock) {
+        this.clock = clock;
+        this.startedNanos = clock.getAsLong();
+    }
+
     public void restart() {
-        startedNanos = System.nanoTime();
+        restart(0, 0);
+    }
+
+    /// Leaves the time and the work so far out of the rate.
+    public void restart(long count, double share) {
+        startedNanos = clock.getAsLong();
+        startCount = count;
+        startShare = share;
     }
 
     /// @param share of the work that is done, from 0 to 1
     public String describe(String what, long keys, double share) {
-        double seconds = Math.max(0.001, (System.nanoTime() - startedNanos) / 1e9);
-        var text = "%s: %.0f %%, %,d keys, %,.0f keys/s".formatted(what, 100 * Math.min(1, share),
-                keys,
-                keys / seconds);
-        return share <= 0 || share >= 1
+        return describe(what, keys, "keys", share);
+    }
+
+    public String describe(String what, long count, String unit, double share) {
+        double seconds = Math.max(0.001, seconds());
+        var text = "%s: %.0f %%, %,d %s, %,.0f %s/s".formatted(what, 100 * Math.min(1, share),
+                count, unit, (count - startCount) / seconds, unit);
+        return share <= startShare || share >= 1
                 ? text
-                : text + ", %.0f s left".formatted(Math.ceil(seconds / share - seconds));
+                : text + ", %.0f s left"
+                        .formatted(Math.ceil(seconds * (1 - share) / (share - startShare)));
     }
 
     /// Says what the import of a range has done.
@@ -34,6 +58,6 @@ public final class CopyProgress {
     }
 
     public double seconds() {
-        return (System.nanoTime() - startedNanos) / 1e9;
+        return (clock.getAsLong() - startedNanos) / 1e9;
     }
 }

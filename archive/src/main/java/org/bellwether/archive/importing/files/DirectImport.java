@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import org.bellwether.archive.importing.ImportReporter;
 import org.bellwether.archive.importing.ImportWriter;
 import org.bellwether.archive.importing.RefusalAdvice;
@@ -30,15 +31,22 @@ public final class DirectImport implements SavedDataReader.Receiver {
     private final KeyRules rules = new KeyRules(List.of(), null);
     private final SortedLoad snapshot;
     private final LongAdder readKeys = new LongAdder();
-    private final CopyProgress progress = new CopyProgress();
-    private final CopyProgress loading = new CopyProgress();
+    /// Of the current step.
+    private final CopyProgress progress;
     private final List<ImportedCommand> ofFunctions = new ArrayList<>();
     private List<ImportedCommand> batch = new ArrayList<>();
     private long batchBytes;
     private int batchWords;
+    private Step step = Step.READING;
+    private double readShare;
     private long loadedKeys;
     private long loadedCommands;
     private SavedDataReader.@Nullable Summary checked;
+
+    /// Each has a rate of its own. Large keys are loaded while the others are read.
+    private enum Step {
+        READING, LOADING, COMMANDS
+    }
 
     /// The tables.
     public interface Target {
@@ -49,8 +57,10 @@ public final class DirectImport implements SavedDataReader.Receiver {
         String write(List<ImportedCommand> commands);
     }
 
-    private DirectImport(SavedData data, Target target, Path spool, ImportReporter reporter) {
+    private DirectImport(SavedData data, Target target, Path spool, ImportReporter reporter,
+            LongSupplier clock) {
         this.data = data;
+        this.progress = new CopyProgress(clock);
         this.target = target;
         this.reporter = reporter;
         this.snapshot = new SortedLoad(spool, KeyCommandMaker.Target.EMPTY, this::add, readKeys,
@@ -61,7 +71,12 @@ public final class DirectImport implements SavedDataReader.Receiver {
     /// @throws ImportException if it fails
     public static List<ImportedCommand> load(SavedData data, Target target, Path spool,
             ImportReporter reporter) {
-        var run = new DirectImport(data, target, spool, reporter);
+        return load(data, target, spool, reporter, System::nanoTime);
+    }
+
+    static List<ImportedCommand> load(SavedData data, Target target, Path spool,
+            ImportReporter reporter, LongSupplier clock) {
+        var run = new DirectImport(data, target, spool, reporter, clock);
         try (var _ = run.snapshot) {
             run.load();
         }
@@ -72,7 +87,7 @@ public final class DirectImport implements SavedDataReader.Receiver {
         var loaded = new SavedDataReader(data, this, Long.MAX_VALUE).read();
         if ((checked != null || !loaded.flaws().isEmpty()) && !loaded.equals(check()))
             throw data.changed();
-        snapshot.flush();
+        loadSortedKeys();
         flush();
         if (checked == null) rules.reportOmissions(reporter);
     }
@@ -93,26 +108,47 @@ public final class DirectImport implements SavedDataReader.Receiver {
         });
     }
 
+    private void loadSortedKeys() {
+        if (step == Step.READING) {
+            step = Step.LOADING;
+            progress.restart(loadedKeys, loadedShare());
+        }
+        snapshot.flush();
+        if (step == Step.LOADING) {
+            step = Step.COMMANDS;
+            progress.restart(0, readShare);
+        }
+    }
+
+    private double loadedShare() {
+        return (double) loadedKeys / Math.max(1, readKeys.sum());
+    }
+
     private void onKeyLoaded() {
-        if (loadedKeys == 0) loading.restart();
-        if (++loadedKeys % FileImport.REPORT_EVERY_KEYS == 0)
-            reporter.progress(loading.describe("loading", loadedKeys,
-                    (double) loadedKeys / readKeys.sum()));
+        if (++loadedKeys % FileImport.REPORT_EVERY_KEYS == 0) report();
+    }
+
+    private void report() {
+        reporter.progress(switch (step) {
+            case READING -> progress.describe("reading", readKeys.sum(), readShare);
+            case LOADING -> progress.describe("loading", loadedKeys, loadedShare());
+            case COMMANDS ->
+                progress.describe("loading the commands", loadedCommands, "commands", readShare);
+        });
     }
 
     @Override
     public void onCommand(int database, ReplicatedCommand command, boolean isOfRedis7)
             throws ProtocolException {
         if (++loadedCommands > check().commands()) return;
-        snapshot.flush();
+        loadSortedKeys();
         FileImport.translate(database, command, isOfRedis7, rules).forEach(this::add);
     }
 
     @Override
     public void onProgress(long keys, double share) {
-        reporter.progress(
-                progress.describe(loadedCommands == 0 ? "reading" : "loading the commands",
-                        keys, share));
+        readShare = share;
+        report();
     }
 
     private void add(ImportedCommand command) {
