@@ -41,12 +41,13 @@ final class ChangeSender {
         this.out = out;
     }
 
-    /// Completes a snapshot whose format has no dates for fields.
-    void sendFieldDates(Moment moment) {
+    /// Sends the dates of fields and the streams that the snapshot of this moment lacks.
+    void completeSnapshot(Moment moment) {
         var values = new ValueDifference(format, _ -> true, this::add, this::addNewer);
         moment.forEach(KeySelection.ALL, (inDatabase, key, value) -> {
             database = inDatabase;
-            if (value.hasFieldDates()) values.addDates(key, value);
+            if (!format.hasFieldDates() && value.hasFieldDates()) values.addDates(key, value);
+            if (value.isAmbiguousStream()) values.add(key, null, value);
         });
         endTransaction();
     }

@@ -95,15 +95,15 @@ public final class Export implements AutoCloseable {
         try (client; moments) {
             last = Objects.requireNonNull(moments.next());
             var format = formatFor(last);
-            boolean lacksDates = sendSnapshot(last, format);
+            boolean isIncomplete = sendSnapshot(last, format);
             if (!request.follows) return;
             // A replica looks for the mark only at the end of what it has received.
             if (request.knowsMark) awaitLoaded();
             log.info("the Redis replica {} follows this node", request.client);
             var out = new RespOutput(client);
             var changes = new ChangeSender(format, out);
-            if (lacksDates) {
-                changes.sendFieldDates(last);
+            if (isIncomplete) {
+                changes.completeSnapshot(last);
                 // Asking for the next moment marks this one as sent.
                 endRound(out);
             }
@@ -177,18 +177,19 @@ public final class Export implements AutoCloseable {
         if (System.nanoTime() - sentNanos > PING_NANOS) write("\n");
     }
 
-    /// @return whether the format has left out dates of fields
+    /// @return whether commands must complete it for a replica
     private boolean sendSnapshot(Moment moment, RdbFormat format) throws IOException {
         var mark = randomId();
         if (request.stream != null) write("+FULLRESYNC " + request.stream + " 0\r\n");
         write((request.knowsMark ? "$EOF:" + mark : "$" + lengthOf(moment, format)) + "\r\n");
-        long withoutDates = writeFile(moment, format, this::write);
+        var file = writeFile(moment, format, this::write);
+        long withoutDates = file.omitted(RdbOmission.FIELD_DATES);
         if (request.knowsMark) write(mark);
         if (withoutDates > 0 && !request.follows) {
             log.warn("in the RDB file for {}, the fields of {} hashes do not expire; `bell export"
                     + " --for` writes a file that keeps their TTLs", request.client, withoutDates);
         }
-        return withoutDates > 0;
+        return withoutDates > 0 || file.omitted(RdbOmission.AMBIGUOUS_STREAMS) > 0;
     }
 
     private long lengthOf(Moment moment, RdbFormat format) {
@@ -200,7 +201,7 @@ public final class Export implements AutoCloseable {
         return length[0];
     }
 
-    private long writeFile(Moment moment, RdbFormat format, Consumer<byte[]> parts) {
+    private RdbFileWriter writeFile(Moment moment, RdbFormat format, Consumer<byte[]> parts) {
         var file = new RdbFileWriter(format, parts);
         var only = request.only;
         if (request.follows) {
@@ -212,7 +213,7 @@ public final class Export implements AutoCloseable {
             if (value != null) file.writeKey(only.database, only.key, value);
         }
         file.finish();
-        return file.omitted(RdbOmission.FIELD_DATES);
+        return file;
     }
 
     private void write(String text) {

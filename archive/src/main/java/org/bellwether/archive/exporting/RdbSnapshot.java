@@ -66,6 +66,16 @@ public final class RdbSnapshot {
         return moment.functions().isEmpty() ? oldest : RdbFormat.REDIS_7_0;
     }
 
+    /// Whether a key is an [ambiguous stream][RawValue#isAmbiguousStream].
+    ///
+    /// @param progress is called for each key that this reads
+    public boolean hasAmbiguousStream(Runnable progress) {
+        return moment.hasAny(keys, value -> {
+            progress.run();
+            return value.isAmbiguousStream();
+        });
+    }
+
     /// Writes the keys, and does not finish the file. The functions come only with all keys.
     /// No client renews a lease or confirms a pop in a file, so leases end, and pops return.
     public void writeTo(RdbFileWriter file) {
@@ -79,10 +89,16 @@ public final class RdbSnapshot {
         });
     }
 
-    /// Writes the keys as they are stored, for a replica that gets their changes afterwards.
+    /// Writes the keys as they are stored, for a replica that gets their changes afterwards. Its
+    /// version is unknown, so ambiguous streams follow as commands too.
     void writeForReplica(RdbFileWriter file) {
         writeFunctions(file);
-        moment.forEach(keys, file::writeKey);
+        moment.forEach(keys, (database, key, value) -> {
+            if (value.isAmbiguousStream())
+                file.omit(RdbOmission.AMBIGUOUS_STREAMS, 1);
+            else
+                file.writeKey(database, key, value);
+        });
     }
 
     private void writeFunctions(RdbFileWriter file) {

@@ -32,7 +32,7 @@ public final class ExportCommand implements Runnable {
     private Path file = Path.of("");
 
     @Option(names = "--for", paramLabel = "SERVER",
-            description = "The oldest server that must load the file: redis-6.2, redis-7.0 (also for Valkey), redis-7.4 or valkey-9. Only the last two keep the TTLs of hash fields (default: redis-7.0, or redis-7.4 if there are such TTLs).")
+            description = "The oldest server that must load the file: redis-6.2, redis-7.0 (also for Valkey), redis-7.4, redis-8.8, valkey-9 or valkey-9.1.0. The first two omit the TTLs of hash fields (default: redis-7.0, or redis-7.4 if there are such TTLs).")
     private @Nullable String server;
 
     @Mixin

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.bellwether.redis.dump.RdbFormat;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the files in which Redis has saved its data. The components are Redis's options.
@@ -21,7 +22,7 @@ record RedisFiles(Path dir, String dbfilename, boolean appendonly, String append
     /// The start of an RDB file, or of an AOF without one.
     private static final Pattern HEADER = Pattern
             .compile("REDIS[0-9]{4}|VALKEY[0-9]{3}|\\*2\r\n\\$6\r\nSELECT|#TS:[0-9]");
-    private static final int HEADER_BYTES = 16;
+    private static final int HEADER_BYTES = 32;
 
     /// Returns the files of a Redis without options.
     static RedisFiles usualIn(Path dir) {
@@ -53,6 +54,20 @@ record RedisFiles(Path dir, String dbfilename, boolean appendonly, String append
         for (var file : named())
             if (headerOf(file).matches("(?s)(REDIS00[1-9]|VALKEY).*")) return false;
         return true;
+    }
+
+    /// Returns the format that the server of these files needs for a stream that is
+    /// [ambiguous][org.bellwether.redis.dump.RawValue#isAmbiguousStream]; null if it needs none.
+    @Nullable
+    RdbFormat formatForAmbiguousStreams() throws IOException {
+        for (var file : named()) {
+            // The first attribute is the server's version, after its length.
+            var header = headerOf(file);
+            if (header.matches("(?s).*redis-ver(\\x058\\.8\\.[0-4]|\\x068\\.10\\.[0-3]).*"))
+                return RdbFormat.REDIS_8_8;
+            if (header.contains("valkey-ver\0059.1.0")) return RdbFormat.VALKEY_9_1_0;
+        }
+        return null;
     }
 
     /// Returns the RDB file, the manifest or the single AOF that Redis would load; null if Redis

@@ -71,9 +71,18 @@ final class RedisHandover {
             Directories.create(staging);
         }
         try {
-            var format = wanted == null ? formatOf(files) : wanted;
-            var exported = new FinalExport(format, staging.resolve(files.dbfilename()))
-                    .from(nodeDir);
+            var old = originalsOf(files);
+            var usual = old.areOlderThanRedis7() ? RdbFormat.REDIS_6_2 : RdbFormat.REDIS_7_0;
+            var format = wanted == null ? usual : wanted;
+            var file = staging.resolve(files.dbfilename());
+            var exported = new FinalExport(format, file).from(nodeDir);
+            var special = old.formatForAmbiguousStreams();
+            if (special != null
+                    && exported.contents().omissions.containsKey(RdbOmission.AMBIGUOUS_STREAMS)
+                    && (wanted == null || wanted.isOfValkey() && special.isOfValkey())) {
+                Files.delete(file);
+                exported = new FinalExport(special, file).from(nodeDir);
+            }
             try (var _ = lockNode()) {
                 if (wanted == null) requireNoLoss(exported, format);
                 completeStaging(files, exported);
@@ -134,11 +143,11 @@ final class RedisHandover {
     }
 
     /// An interrupted run may have moved the old files aside.
-    private RdbFormat formatOf(RedisFiles files) throws IOException {
+    private RedisFiles originalsOf(RedisFiles files) throws IOException {
         var old = SavedDump.originalsOf(files);
         for (int number = lastAside(); number > 0 && old.named().isEmpty(); number--)
             old = files.in(dir.resolve(ASIDE + number));
-        return old.areOlderThanRedis7() ? RdbFormat.REDIS_6_2 : RdbFormat.REDIS_7_0;
+        return old;
     }
 
     private static void requireNoLoss(ExportFile exported, RdbFormat format) {

@@ -115,7 +115,10 @@ final class SavedDump implements DumpFile {
         var oldest = save.format() == RdbFormat.REDIS_7_0 && originalsOf(files).areOlderThanRedis7()
                 ? RdbFormat.REDIS_6_2
                 : save.format();
-        var format = save.snapshot().losslessFrom(oldest, checkpoint);
+        var special = originalsOf(files).formatForAmbiguousStreams();
+        var format = special != null && save.snapshot().hasAmbiguousStream(checkpoint)
+                ? special
+                : save.snapshot().losslessFrom(oldest, checkpoint);
         Files.deleteIfExists(temporary);
         try (var out = new DumpOutput(temporary, save.dataBytes())) {
             // The backup job may run as another user.

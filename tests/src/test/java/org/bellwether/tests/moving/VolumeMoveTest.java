@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.disk.Directories;
 import org.bellwether.testing.Await;
@@ -39,6 +40,40 @@ class VolumeMoveTest {
             throws IOException {
         for (var appendonly : List.of("yes", "no"))
             moveInAndBack(SourceServer.named(variable), format, appendonly, dir);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"TEST_REDIS_8, no", "TEST_REDIS_8, yes", "TEST_VALKEY_9, no"})
+    void savesAndTheWayBackSuitTheServerOfTheVolume(String variable, String appendonly,
+            @TempDir Path dir) throws IOException {
+        var program = SourceServer.named(variable);
+        try (var source = SourceServer.start(program, dir, "--appendonly", appendonly)) {
+            try (var redis = source.connect()) {
+                AmbiguousStreamTest.addStream(redis);
+                redis.save();
+            }
+            try (var process = startNode(source.dir, appendonly)) {
+                process.awaitLine("serving");
+                try (var node = new Jedis("127.0.0.1", port, Await.TIMEOUT_MILLIS)) {
+                    node.auth("secret");
+                    node.save();
+                }
+                try (var loaded = SourceServer.startFrom(program, dir,
+                        source.dir.resolve("dump.rdb"))) {
+                    assertReadsStream(loaded);
+                }
+            }
+            Typed.run(Exit.OK, "back-to-redis", "--dir", source.dir.toString());
+            source.restart();
+            assertReadsStream(source);
+        }
+    }
+
+    private static void assertReadsStream(SourceServer server) {
+        try (var redis = server.connect()) {
+            assertEquals(3, Contents.list(redis, "XRANGE", "ambiguous", "-", "+").size());
+        }
     }
 
     private void moveInAndBack(String program, String format, String appendonly, Path parent)

@@ -45,6 +45,11 @@ final class PayloadInput extends ValueInput {
     }
 
     @Override
+    boolean acceptsShortLengths() {
+        return !call.isReplayOfVersion4();
+    }
+
+    @Override
     void onPending() {
         work.add(PENDING_STEPS);
         work.hold(PENDING_OBJECTS, 0);

@@ -48,6 +48,14 @@ public record RawValue(Keyspace keyspace, Versioned row, @Nullable CollectionRow
         return keyspace.now().expiryOf(row.expires());
     }
 
+    /// Whether it is a stream that no RDB file can bring to all servers. This reads its entries.
+    public boolean isAmbiguousStream() {
+        if (type() != ValueType.STREAM) return false;
+        boolean[] isFound = {false};
+        stream().forEachEntry(entry -> isFound[0] |= StreamDumper.isAmbiguous(entry));
+        return isFound[0];
+    }
+
     /// Whether it is a hash with a field that expires.
     public boolean hasFieldDates() {
         return type() == ValueType.HASH && StoredHash.earliestDate(tree()) != HashField.NEVER;

@@ -68,8 +68,9 @@ public final class RdbFileWriter {
             case HASH -> writeHash(key, value.tree());
             case STREAM -> {
                 begin(format.isOfRedis7() ? DumpType.STREAM_2 : DumpType.STREAM_1, key);
-                new StreamDumper(out, this::writeString, this::writeBytes, format.isOfRedis7())
-                        .write(value.stream());
+                var dumper = new StreamDumper(out, this::writeString, this::writeBytes, format);
+                if (dumper.write(value.stream()) && !format.hasShortLengths())
+                    omit(RdbOmission.AMBIGUOUS_STREAMS, 1);
                 if (value.stream().remembersMessages()) omit(RdbOmission.MESSAGES, 1);
             }
         }
@@ -165,7 +166,7 @@ public final class RdbFileWriter {
         long earliest = StoredHash.earliestDate(tree);
         var type = earliest == HashField.NEVER || !format.hasFieldDates()
                 ? DumpType.HASH
-                : format == RdbFormat.VALKEY_9
+                : format.isOfValkey()
                         ? DumpType.VALKEY_HASH_WITH_DATES
                         : DumpType.HASH_WITH_DATES;
         if (earliest != HashField.NEVER && type == DumpType.HASH) omit(RdbOmission.FIELD_DATES, 1);

@@ -7,8 +7,15 @@ public enum RdbFormat {
     /// It has no functions, and streams lack their counters.
     REDIS_6_2("redis-6.2", "REDIS0009"),
     /// Every later Redis and Valkey loads it. The fields of hashes lose their dates.
-    REDIS_7_0("redis-7.0", "REDIS0010"), REDIS_7_4("redis-7.4", "REDIS0012"), VALKEY_9("valkey-9",
-            "VALKEY080");
+    REDIS_7_0("redis-7.0", "REDIS0010"),
+    /// The first with the dates of fields.
+    REDIS_7_4("redis-7.4", "REDIS0012"),
+    /// With short back lengths; see [org.bellwether.redis.rdb.Listpack].
+    REDIS_8_8("redis-8.8", "REDIS0014"),
+    /// With Valkey's encoding of the dates of fields.
+    VALKEY_9("valkey-9", "VALKEY080"),
+    /// With short back lengths too.
+    VALKEY_9_1_0("valkey-9.1.0", "VALKEY080");
 
     private final String word;
     final String header;
@@ -26,7 +33,15 @@ public enum RdbFormat {
     }
 
     public boolean hasFieldDates() {
-        return this == REDIS_7_4 || this == VALKEY_9;
+        return compareTo(REDIS_7_4) >= 0;
+    }
+
+    public boolean isOfValkey() {
+        return this == VALKEY_9 || this == VALKEY_9_1_0;
+    }
+
+    boolean hasShortLengths() {
+        return this == REDIS_8_8 || this == VALKEY_9_1_0;
     }
 
     /// Whether it has functions, and the counters of streams.

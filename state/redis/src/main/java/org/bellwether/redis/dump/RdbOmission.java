@@ -11,6 +11,10 @@ public enum RdbOmission {
             + " of XADD IDMP; `bell backup` keeps them"), //
     LEASES("leased-keys", "in this file, %d keys expire one TTL of their lease after the export;"
             + " `bell backup` keeps the leases"), //
+    AMBIGUOUS_STREAMS("ambiguous-streams",
+            "%d streams have a value of 16,378 or 2,097,146 bytes, on"
+                    + " which Redis 8.8.0 to 8.8.4, 8.10.0 to 8.10.3 and Valkey 9.1.0 crash with this file;"
+                    + " for those, use --for redis-8.8 or --for valkey-9.1.0"), //
     KEPT_POPS("returned-pops", "in this file, the jobs of %d unconfirmed pops are back in their"
             + " queues, and may run twice; to avoid that, stop the workers first");
 

@@ -33,21 +33,22 @@ final class StreamDumper {
     private final RdbWriter fields;
     private final Consumer<byte[]> strings;
     private final Consumer<byte[]> raw;
-    private final boolean hasCounters;
+    private final RdbFormat format;
 
-    /// @param strings     writes a string to `fields`
-    /// @param raw         writes bytes as they are
-    /// @param hasCounters false for the format of Redis 6.2
+    /// @param strings writes a string to `fields`
+    /// @param raw     writes bytes as they are
     StreamDumper(RdbWriter fields, Consumer<byte[]> strings, Consumer<byte[]> raw,
-            boolean hasCounters) {
+            RdbFormat format) {
         this.fields = fields;
         this.strings = strings;
         this.raw = raw;
-        this.hasCounters = hasCounters;
+        this.format = format;
     }
 
     /// The number of listpacks comes first, so the entries are read twice.
-    void write(StreamSource stream) {
+    ///
+    /// @return whether an entry is [ambiguous][#isAmbiguous]
+    boolean write(StreamSource stream) {
         var counted = new Packs(_ -> {
         }).of(stream);
         fields.writeNumber(counted.count);
@@ -57,7 +58,7 @@ final class StreamDumper {
         }).of(stream);
         fields.writeNumber(counted.entries);
         writeId(stream.lastId());
-        if (hasCounters) {
+        if (format.isOfRedis7()) {
             writeId(counted.firstId);
             writeId(stream.maxDeletedId());
             fields.writeNumber(stream.entriesAdded());
@@ -65,6 +66,14 @@ final class StreamDumper {
         var groups = stream.groups();
         fields.writeNumber(groups.size());
         groups.forEach(this::writeGroup);
+        return counted.hasAmbiguous;
+    }
+
+    /// Whether no encoding of the entry suits all servers; see [Listpack].
+    static boolean isAmbiguous(Entry entry) {
+        for (var string : entry.fields())
+            if (Listpack.isAmbiguous(string)) return true;
+        return false;
     }
 
     /// Divides entries among listpacks.
@@ -74,6 +83,7 @@ final class StreamDumper {
         private long bytes;
         long count;
         long entries;
+        boolean hasAmbiguous;
         StreamId firstId = StreamId.MIN;
 
         Packs(Consumer<List<Entry>> receiver) {
@@ -85,6 +95,7 @@ final class StreamDumper {
                 long entryBytes = Words.bytesOf(entry.fields());
                 if (pack.size() == PACK_ENTRIES_MAX || bytes + entryBytes > PACK_BYTES_MAX) end();
                 if (entries++ == 0) firstId = entry.id();
+                hasAmbiguous |= isAmbiguous(entry);
                 pack.add(entry);
                 bytes += entryBytes;
             });
@@ -101,9 +112,9 @@ final class StreamDumper {
         }
     }
 
-    private static byte[] packed(List<Entry> entries) {
+    private byte[] packed(List<Entry> entries) {
         var first = entries.getFirst();
-        var pack = new Listpack();
+        var pack = new Listpack(format.hasShortLengths());
         pack.add(entries.size());
         pack.add(0);
         pack.add(first.fields().size() / 2);
@@ -137,7 +148,7 @@ final class StreamDumper {
     private void writeGroup(StreamSource.GroupSource group) {
         strings.accept(group.name());
         writeId(group.lastId());
-        if (hasCounters) fields.writeNumber(group.entriesRead());
+        if (format.isOfRedis7()) fields.writeNumber(group.entriesRead());
         fields.writeNumber(group.pendingCount());
         group.forEachPending(each -> {
             raw.accept(bytesOf(each.id()));

@@ -89,7 +89,8 @@ final class ValueDumper {
         for (var group : stream.groups())
             call.work().add(PENDING_STEPS * group.pendingCount());
         out.writeType(DumpType.STREAM_2);
-        new StreamDumper(out.fields, out::writeString, out.fields::writeBytes, true).write(stream);
+        new StreamDumper(out.fields, out::writeString, out.fields::writeBytes, RdbFormat.REDIS_7_0)
+                .write(stream);
     }
 
     /// The header needs the number of fields and the earliest date, so the hash is read twice. The rules count one reading.

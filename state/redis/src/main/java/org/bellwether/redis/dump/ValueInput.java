@@ -35,6 +35,13 @@ abstract class ValueInput {
         return false;
     }
 
+    /// Returns the names of the fields in a template of hashes. Only a file has templates.
+    ///
+    /// @throws RdbFormatException if there is no such template
+    List<byte[]> template(long id) {
+        throw new RdbFormatException();
+    }
+
     /// Reads a string, and passes on the elements that are packed into it.
     ///
     /// @param reader reads no fields, and may throw an [RdbFormatException]
@@ -42,11 +49,16 @@ abstract class ValueInput {
         var packed = fields.readString();
         var elements = new ArrayList<byte[]>();
         try {
-            packing.read(packed, element -> elements.add(unpacked(element)));
+            packing.read(packed, acceptsShortLengths(), element -> elements.add(unpacked(element)));
             reader.accept(elements);
         } catch (RdbFormatException inconsistent) {
             check(false);
         }
+    }
+
+    /// See [org.bellwether.redis.rdb.Listpack].
+    boolean acceptsShortLengths() {
+        return true;
     }
 
     byte[] unpacked(byte[] element) {

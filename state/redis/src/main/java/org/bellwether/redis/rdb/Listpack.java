@@ -9,6 +9,11 @@ import java.util.function.Consumer;
 ///
 /// The header has the length (4 bytes) and the number of items (2 bytes). Each item has a type, its
 /// data, and the length of both for reading backwards. Numbers are little-endian.
+///
+/// That *back length* has 7 bits in each byte. For 2^14 - 1, 2^21 - 1 and 2^28 - 1, most servers add a
+/// leading zero. Redis 8.8.0 to 8.8.4, 8.10.0 to 8.10.3 and Valkey 9.1.0 write the *short* form without
+/// it. Those servers and all earlier ones read only their own form, and such a string has no other
+/// encoding.
 public final class Listpack {
     private static final int HEADER_BYTES = 6;
     /// The number of items in the header if there are this many or more.
@@ -25,12 +30,26 @@ public final class Listpack {
     private static final int INTEGER_64 = 0xf4;
 
     private final ByteOutput items = new ByteOutput();
+    private final boolean hasShortLengths;
     private int count;
+
+    public Listpack() {
+        this(false);
+    }
+
+    public Listpack(boolean hasShortLengths) {
+        this.hasShortLengths = hasShortLengths;
+    }
+
+    /// Whether servers disagree on the back length of this string.
+    public static boolean isAmbiguous(byte[] string) {
+        return hasTwoForms(1L + Integer.BYTES + string.length);
+    }
 
     /// Passes on each item; an integer as its digits.
     ///
     /// @throws RdbFormatException if the bytes are no listpack
-    public static void read(byte[] packed, Consumer<byte[]> action) {
+    public static void read(byte[] packed, boolean acceptsShortLengths, Consumer<byte[]> action) {
         var in = new ByteInput(packed, packed.length);
         require(in.littleEndian(Integer.BYTES) == packed.length);
         long announced = in.littleEndian(Short.BYTES);
@@ -39,8 +58,9 @@ public final class Listpack {
             int start = in.position() - 1;
             var item = readItem(first, in);
             int length = in.position() - start;
-            long backLength = 0;
-            for (int i = backLengthBytes(length); i > 0; i--)
+            long backLength = in.unsignedByte() & 0x7f;
+            boolean isShort = acceptsShortLengths && backLength != 0;
+            for (int i = backLengthBytes(length, isShort); i > 1; i--)
                 backLength = (backLength << 7) | (in.unsignedByte() & 0x7f);
             require(backLength == length);
             action.accept(item);
@@ -64,13 +84,13 @@ public final class Listpack {
                 first == INTEGER_64 ? Long.BYTES : Short.BYTES + first - INTEGER_16));
     }
 
-    /// Each byte holds 7 bits. Redis takes one more byte for 2^14 - 1, 2^21 - 1 and 2^28 - 1.
-    private static int backLengthBytes(int length) {
-        if (length < 1 << 7) return 1;
-        int bytes = 2;
-        while (length >= (1L << (7 * bytes)) - 1)
-            bytes++;
-        return bytes;
+    private static int backLengthBytes(int length, boolean isShort) {
+        int bytes = Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(length), 7);
+        return hasTwoForms(length) && !isShort ? bytes + 1 : bytes;
+    }
+
+    private static boolean hasTwoForms(long length) {
+        return length == (1 << 14) - 1 || length == (1 << 21) - 1 || length == (1 << 28) - 1;
     }
 
     public void add(long number) {
@@ -103,7 +123,7 @@ public final class Listpack {
 
     private void endItem(int start) {
         int length = items.length() - start;
-        int bytes = backLengthBytes(length);
+        int bytes = backLengthBytes(length, hasShortLengths);
         for (int i = bytes - 1; i >= 0; i--)
             items.add(((length >>> (7 * i)) & 0x7f) | (i == bytes - 1 ? 0 : 0x80));
         count++;

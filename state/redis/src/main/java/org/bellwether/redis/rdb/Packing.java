@@ -20,11 +20,12 @@ public enum Packing {
 
     /// Passes on each item; an integer as its digits.
     ///
+    /// @param acceptsShortLengths see [Listpack]
     /// @throws RdbFormatException if the bytes are not packed in this way
-    public void read(byte[] packed, Consumer<byte[]> action) {
+    public void read(byte[] packed, boolean acceptsShortLengths, Consumer<byte[]> action) {
         var in = new ByteInput(packed, packed.length);
         switch (this) {
-            case LISTPACK -> Listpack.read(packed, action);
+            case LISTPACK -> Listpack.read(packed, acceptsShortLengths, action);
             case ZIPLIST -> readZiplist(in, action);
             case ZIPMAP -> readZipmap(in, action);
             case INTSET -> readIntset(in, action);
