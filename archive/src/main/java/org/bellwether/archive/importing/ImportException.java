@@ -15,10 +15,13 @@ public final class ImportException extends RuntimeException {
     private static final long serialVersionUID = 1;
     /// A resumed import would meet the same command again, but a new one copies its result.
     public static final String BEGIN_AGAIN = "If that happens again when you resume, begin again"
-            + " with --flush, and skip keys that do not fit with --exclude";
+            + " with --flush, and skip keys that do not fit with --exclude. If the source keeps"
+            + " running such commands, add --scan, which copies only their results";
 
     private final Kind kind;
     private final String reason;
+    /// The sentences that were [added][#adding], each after a full stop.
+    private final String advice;
 
     /// The cause, as exit codes tell it.
     public enum Kind {
@@ -35,13 +38,14 @@ public final class ImportException extends RuntimeException {
     }
 
     public ImportException(Kind kind, String message) {
-        this(kind, message, message);
+        this(kind, message, "", message);
     }
 
-    private ImportException(Kind kind, String reason, String message) {
+    private ImportException(Kind kind, String reason, String advice, String message) {
         super(message, null, false, false);
         this.kind = kind;
         this.reason = reason;
+        this.advice = advice;
     }
 
     public static ImportException refused(String message) {
@@ -75,7 +79,8 @@ public final class ImportException extends RuntimeException {
     /// Returns this failure for a command that has written to the cluster.
     public ImportException afterChange() {
         return kind == Kind.UNAVAILABLE || kind == Kind.NO_SPOOL
-                ? new ImportException(Kind.INTERRUPTED, reason, String.valueOf(getMessage()))
+                ? new ImportException(Kind.INTERRUPTED, reason, advice,
+                        String.valueOf(getMessage()))
                 : this;
     }
 
@@ -90,7 +95,12 @@ public final class ImportException extends RuntimeException {
     }
 
     public ImportException adding(String sentence) {
-        return new ImportException(kind, reason, getMessage() + ". " + sentence);
+        return new ImportException(kind, reason, advice + ". " + sentence,
+                getMessage() + ". " + sentence);
+    }
+
+    public ImportException withNothingChanged() {
+        return new ImportException(kind, reason, advice, getMessage() + ". Nothing was changed");
     }
 
     public static ImportException unavailable(String what, IOException why) {
@@ -109,6 +119,11 @@ public final class ImportException extends RuntimeException {
     /// Returns the message without the advice that was added for users of `bell import`.
     public String reason() {
         return reason;
+    }
+
+    /// Returns that advice as a continuation of a sentence; empty if there is none.
+    public String advice() {
+        return advice;
     }
 
     public Kind kind() {

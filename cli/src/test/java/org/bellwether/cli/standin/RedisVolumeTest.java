@@ -132,6 +132,18 @@ class RedisVolumeTest {
     }
 
     @Test
+    void advisesOnlyWhatCanWork() {
+        write(AOF, commands("RPUSH staging a", "LMOVEM staging jobs LEFT RIGHT"));
+        var said = assertThrows(StartException.class, this::prepare).getMessage();
+        assertTrue(said.contains("BGREWRITEAOF") && !said.contains("--exclude"), said);
+        write(AOF, "VCS compressed");
+        said = assertThrows(StartException.class, this::prepare).getMessage();
+        assertTrue(said.contains("rdbcompression yes") && !said.contains(" --"), said);
+        write(AOF, commands("JSON.SET doc $ 1"));
+        assertNothingImported("--exclude PATTERN", this::prepare);
+    }
+
+    @Test
     void keepsNothingOfAnImportThatFailsHalfway() {
         write(AOF, commands("SET k a", "LPUSH k b"));
         assertNothingImported("WRONGTYPE", this::prepare);

@@ -155,10 +155,13 @@ final class RedisVolume {
         try (var _ = lockStaging()) {
             importAtomically(source, creation);
         } catch (ImportException failed) {
+            var advice = failed.advice().contains(" --")
+                    ? failed.advice() + ". Those are options of `bell import`: to use it, move the"
+                            + " files elsewhere, and start empty"
+                    : failed.advice();
             throw new StartException("cannot import " + source + ": " + failed.reason() + ". " + """
                     Nothing was imported, and Redis's files are unchanged. Fix the cause and start \
-                    again, or go back to Redis. To accept a part of the data, move the files \
-                    elsewhere, start empty, and run `bell import` with --partial or --exclude""");
+                    again, or go back to Redis""" + advice);
         }
         log.info("the import is complete");
     }

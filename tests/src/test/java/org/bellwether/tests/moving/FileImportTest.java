@@ -3,6 +3,7 @@ package org.bellwether.tests.moving;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /// An import of files loads every byte, or changes nothing and says what is missing.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -119,16 +121,27 @@ class FileImportTest {
     private static byte[] rdb(String header, Object... fields) {
         var out = new RdbWriter();
         out.writeBytes(header.getBytes(ISO_8859_1));
-        Stream.of(List.of(0, "first", "1"), List.of(fields), List.of(0, "last", "2", 255))
-                .<Object>flatMap(List::stream).forEach(field -> {
-                    switch (field) {
-                        case Integer code -> out.writeByte(code);
-                        case Long number -> out.writeNumber(number);
-                        default -> out.writeString(Words.of(field).getFirst());
-                    }
-                });
+        write(out, 0, "first", "1");
+        write(out, fields);
+        write(out, 0, "last", "2", 255);
         out.writeChecksum();
         return out.take();
+    }
+
+    private static byte[] payload(Object... fields) {
+        var out = new RdbWriter();
+        write(out, fields);
+        return out.finish(17);
+    }
+
+    private static void write(RdbWriter out, Object... fields) {
+        for (var field : fields) {
+            switch (field) {
+                case Integer code -> out.writeByte(code);
+                case Long number -> out.writeNumber(number);
+                default -> out.writeString(Words.of(field).getFirst());
+            }
+        }
     }
 
     private static byte[] listpack(Object... items) {
@@ -404,6 +417,82 @@ class FileImportTest {
                 "small", listpack("a", 1, date, "b", 2, 0))));
         for (var key : List.of("large", "small"))
             assertEquals(List.of(date, -1L), node.hpexpireTime(key, "a", "b"));
+    }
+
+    @Test
+    void anUnknownCommandIsRefused_althoughItsFirstArgumentIsExcluded() throws IOException {
+        var start = commands("RPUSH jobs a", "RPUSH staging b c", "JSON.SET staging:doc $ 1");
+        var said = load(Exit.NO, file(start, commands("LMOVEM staging jobs LEFT RIGHT COUNT 2")),
+                "--exclude=staging*");
+        assertTrue(said.contains("LMOVEM") && said.contains("RDB file"), said);
+        assertFalse(said.contains("--exclude"), said);
+        assertEquals(Set.of("old"), node.keys("*"));
+        load(Exit.OK, file(start), "--exclude=staging*");
+        assertEquals(Set.of("jobs"), node.keys("*"));
+    }
+
+    @Test
+    void flagsAndMetadataOfKeysAreLeftOutWithANotice() throws IOException {
+        var said = load(Exit.OK, file(rdb("REDIS0017", 241, 243, 1L, 1, 2, 3, 4, 5L, "meta", 0L, 1,
+                "jobs", 1L, "a")));
+        assertTrue(said.contains("BLESS") && said.contains("metadata"), said);
+        assertEquals(Set.of("first", "jobs", "last"), node.keys("*"));
+        said = load(Exit.OK,
+                file(commands("RPUSH jobs a", "BLESS SET jobs NO-EVICT", "RPUSH jobs b")));
+        assertTrue(said.contains("BLESS"), said);
+        assertEquals(List.of("a", "b"), node.lrange("jobs", 0, -1));
+    }
+
+    @Test
+    void compactHashesArriveAsHashes() throws IOException {
+        var snapshot = rdb("REDIS0017", 242, 7L, 2L, "age", "name", 242, 0L, 1L, "other", 30, "a",
+                listpack(7, 41, "Ada"), 32, "b", 7L, "41", "Ada");
+        // `HIMPORT SET` is replicated without a checksum.
+        var packed = payload(29, 0L, listpack("age", "name"), listpack(3, 41, "Ada"));
+        var unchecked = packed.clone();
+        Arrays.fill(unchecked, packed.length - Long.BYTES, packed.length, (byte) 0);
+        var aof = new ByteArrayOutputStream();
+        var out = new RespOutput(aof);
+        out.write(Words.of("RESTORE", "c", 0, unchecked, "REPLACE"));
+        out.flush();
+        load(Exit.OK, file(snapshot, aof.toByteArray()));
+        node.restore("d", 0, payload(31, 1L, 2L, "age", "name", "41", "Ada"));
+        node.restore("e", 0, payload(31, 0L, listpack("age", "name"), "41", "Ada"));
+        for (var key : List.of("a", "b", "c", "d", "e"))
+            assertEquals(Map.of("age", "41", "name", "Ada"), node.hgetAll(key));
+
+        for (var bad : List.of(payload(30, listpack(7, 41, "Ada")), payload(32, 7L, "41", "Ada"),
+                payload(29, 0L, listpack("age", "name"), listpack(3, 41)),
+                payload(31, 1L, 2L, "age", "age", "41", "42"), payload(31, 1L, 0L)))
+            assertThrows(JedisDataException.class, () -> node.restore("bad", 0, bad));
+    }
+
+    @Test
+    void aHashWithoutItsTemplateIsCorrupt() throws IOException {
+        assertRefused(file(rdb("REDIS0017", 30, "a", listpack(7, 41))), "its value is corrupt");
+    }
+
+    @Test
+    void typesOfNewerServersAreNamed_andCanBeLeftOut() throws IOException {
+        var ofRedis = file(rdb("REDIS0017", 33, "new:bits", 2L, "roaring", 34, "new:small", 1, 0, 0,
+                0, 0, 0, 0, 0, listpack("m", 1), 35, "new:large", 1, 0, 0, 0, 0, 0, 0, 0, 2L, 1L,
+                "m",
+                0L, "n", 36, "new:rate", 99L));
+        var ofValkey = file(rdb("VALKEY081", 23, "new:paths", 1L, "/a", 1L, "field", "value"));
+        for (var feature : List.of("roaring bitmap", "SADDEX", "GCRA", "4 do not"))
+            assertRefused(ofRedis, feature);
+        assertRefused(ofValkey, "path hash");
+        for (var saved : List.of(ofRedis, ofValkey)) {
+            load(Exit.OK, saved, "--exclude=new:*");
+            assertEquals(Set.of("first", "last"), node.keys("*"));
+        }
+    }
+
+    @Test
+    void aFormatThatCannotBeReadGetsAdviceThatLosesNoKey() throws IOException {
+        assertRefused(file("VCS\1\1\0\1\4\"M\30".getBytes(ISO_8859_1)), "rdbcompression yes");
+        assertRefused(file(rdb("REDIS0030", 99, "new")), "--scan");
+        assertRefused(file(rdb("VALKEY081", 241)), "--scan");
     }
 
     @Test

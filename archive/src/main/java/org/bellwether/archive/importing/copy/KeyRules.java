@@ -1,5 +1,6 @@
 package org.bellwether.archive.importing.copy;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,6 +14,8 @@ import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportReporter;
 import org.bellwether.archive.importing.SnapshotNeeds;
 import org.bellwether.archive.importing.commands.ImportedCommand;
+import org.bellwether.archive.resp.RespSocket;
+import org.bellwether.redis.dump.RdbFileReader;
 import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.dump.RdbFileReader.Visitor;
 import org.bellwether.redis.dump.ValuePart;
@@ -28,7 +31,7 @@ public final class KeyRules {
     final LongAdder excludedKeys = new LongAdder();
     /// Of the keys that the visitors have passed on.
     public final SnapshotNeeds needs = new SnapshotNeeds();
-    private final Set<String> modules = new ConcurrentSkipListSet<>();
+    private final Set<String> leftOut = new ConcurrentSkipListSet<>();
     /// Names a large collection while it is read, for the line of progress.
     volatile String longKey = "";
     private final List<Glob> excluded = new ArrayList<>();
@@ -97,10 +100,18 @@ public final class KeyRules {
                     "left out " + libraries.sum() + " libraries of functions, which belong to no"
                             + " range; FUNCTION LOAD adds one");
         }
-        if (!modules.isEmpty()) {
-            reporter.say("left out what modules keep outside of keys, such as search indexes: "
-                    + String.join(", ", modules));
-        }
+        leftOut.forEach(what -> reporter.say("left out " + what));
+    }
+
+    /// Notes something that has no place in a cluster, and returns whether it is new.
+    public boolean leaveOut(String what) {
+        return leftOut.add(what);
+    }
+
+    /// `DUMP` does not show the flag of `BLESS`, so a scan asks its source.
+    public void noticeBlessings(RespSocket source) throws IOException {
+        if (!source.info("stats").getOrDefault("blessed_keys", "0").equals("0"))
+            leaveOut(RdbFileReader.BLESSINGS);
     }
 
     public static String doesNotFit(RdbKey key, String reason) {
@@ -175,8 +186,8 @@ public final class KeyRules {
             }
 
             @Override
-            public void onModuleData(String module) {
-                modules.add(module);
+            public void onLeftOut(String what) {
+                leaveOut(what);
             }
 
             @Override

@@ -16,6 +16,8 @@ import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.machine.number.Integers;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.redis.dump.RdbFileReader;
+import org.bellwether.redis.rdb.RdbWriter;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.Words;
 import org.jspecify.annotations.Nullable;
@@ -120,14 +122,19 @@ public final class ReplicatedCommand {
         return words.get(3);
     }
 
-    /// A module's command is taken to begin with its key.
+    /// Returns none for an unknown command, which may change any key.
     public List<Bytes> keys() {
         var definition = RedisCommands.ALL.table().find(arguments);
         if (definition != null && definition.spec().accepts(words.size()))
             return definition.spec().keysIn(arguments);
-        return words.size() < 2 || IGNORED.contains(name) || name.equals("function")
-                ? List.of()
-                : List.of(arguments.bytes(1));
+        if (name.equals("restore-asking") && words.size() > 1) return List.of(arguments.bytes(1));
+        return ForeignCommands.changedKeys(name, arguments);
+    }
+
+    /// Returns what the command changes if that is no data, and has no place in a cluster; otherwise null.
+    public @Nullable String leftOut() {
+        if (name.equals("bless")) return RdbFileReader.BLESSINGS;
+        return ForeignCommands.changesOnlyIndex(name, arguments) ? "search indexes" : null;
     }
 
     /// Returns the prefixes of the keys that a `SORT` reads through `BY` and `GET`.
@@ -164,18 +171,22 @@ public final class ReplicatedCommand {
     ///
     /// @throws ImportException if there are none
     public List<List<byte[]>> translate(KeyRules rules, boolean isOfRedis7) {
-        if (IGNORED.contains(name)) return List.of();
+        if (IGNORED.contains(name) || leftOut() != null) return List.of();
         var keys = rules.excludesAny() ? keys() : List.<Bytes>of();
         if (keys.stream().anyMatch(rules::excludes)) return withoutExcluded(keys, rules);
-        if (name.equals("restore-asking")) {
-            var plain = Words.of("RESTORE");
-            plain.addAll(words.subList(1, words.size()));
-            return List.of(plain);
-        }
         if (words.size() < 3) return List.of(words);
+        if (name.equals("restore") || name.equals("restore-asking")) return List.of(ofRestore());
         if (name.equals("set")) return ImportedCommand.inParts(words);
         if (name.equals("xclaim") && !isOfRedis7 && words.size() > 9) return ofOldClaim();
         return name.equals("xadd") || name.equals("xtrim") ? ofStream() : List.of(words);
+    }
+
+    /// Redis replicates `HIMPORT SET` as a `RESTORE` whose payload has no checksum.
+    private List<byte[]> ofRestore() {
+        var plain = Words.of("RESTORE");
+        plain.addAll(words.subList(1, words.size()));
+        if (words.size() > 3) plain.set(3, RdbWriter.withChecksum(payload()));
+        return plain;
     }
 
     /// `XCLAIM key group consumer 0 id TIME t RETRYCOUNT n …`. Redis 6.2 gives a deleted entry to the

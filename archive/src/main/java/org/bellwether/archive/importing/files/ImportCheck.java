@@ -97,14 +97,13 @@ public final class ImportCheck {
                     + found.flaws().getFirst());
         } else if (!found.flaws().isEmpty()) {
             var flaws = String.join("; ", found.flaws());
-            if (found.isUnsupported() && (!acceptsPart || found.records() == 0)) {
-                throw ImportException.refused(flaws).adding("Nothing was changed. "
-                        + RefusalAdvice.WITHOUT_HISTORY
-                        + ". --partial would drop all later writes");
+            if (found.advice() != null && (!acceptsPart || found.records() == 0)) {
+                throw ImportException.refused(flaws).withNothingChanged()
+                        .adding(found.advice() + ". --partial would drop all that follows");
             }
             if (found.records() == 0) throw ImportException.refused(flaws);
             if (!acceptsPart) {
-                throw ImportException.refused(flaws).adding("Nothing was changed. With --partial,"
+                throw ImportException.refused(flaws).withNothingChanged().adding("With --partial,"
                         + " the import loads the " + found.describe() + " that can be read");
             }
             reporter.say("the data is incomplete: " + flaws);
@@ -136,6 +135,8 @@ public final class ImportCheck {
             if (command.isScript())
                 throw new ProtocolException("the AOF has a script in place of its writes");
             if (command.isOfFunctions()) return;
+            var leftOut = command.leftOut();
+            if (leftOut != null) rules.leaveOut(leftOut);
             if (rules.excludesAny() && command.keys().stream().anyMatch(rules::excludes))
                 excludedCommands++;
             var tooLong = Limits.checkString(command.stringBytes());
@@ -225,6 +226,7 @@ public final class ImportCheck {
 
     private void scan(RedisSource.Shard shard) throws IOException {
         try (var server = shard.connect()) {
+            rules.noticeBlessings(server);
             var dumps = new KeyDumps(server, shard.version());
             KeyPages.ofServer(server, rules.selection(), (database, keys) -> {
                 dumps.read(database, keys, visitor);

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
+import org.bellwether.archive.importing.RefusalAdvice;
 import org.bellwether.archive.importing.copy.ReplicatedCommand;
 import org.bellwether.archive.resp.RespInput;
 import org.bellwether.archive.resp.ServerError;
@@ -29,6 +30,9 @@ final class SavedDataReader {
     private static final long REPORT_NANOS = Duration.ofMillis(200).toNanos();
     /// `redis-cli --rdb -` leaves the mark that ends a diskless snapshot.
     private static final Pattern END_MARK = Pattern.compile("[0-9a-f]{40}");
+    private static final String FOR_NEWER_FORMAT = "Unless the file is corrupt, it has a feature of a"
+            + " newer server. Load it there, and import from that server with --scan, with which"
+            + " --exclude can skip a key of any type";
 
     private final SavedData data;
     private final Receiver receiver;
@@ -41,7 +45,7 @@ final class SavedDataReader {
     private long commands;
     private boolean isOfRedis7;
     private boolean isBaseOfAof;
-    private boolean isUnsupported;
+    private @Nullable String advice;
     private boolean hasTornTail;
 
     interface Receiver {
@@ -58,10 +62,10 @@ final class SavedDataReader {
     /// @param keys     of snapshots that were read whole
     /// @param commands the writes that were read whole, with their transactions
     /// @param flaws    why that is not all of the data
-    /// @param isUnsupported whether the reader has stopped at a command that is not corrupt
+    /// @param advice   how to get all data if the reader has stopped at something that may be intact
     /// @param hasOnlyTornTail whether the one flaw is that the last file ends within a write
     record Summary(long keys, long commands, int checksum, List<String> flaws,
-            boolean isUnsupported, boolean hasOnlyTornTail) {
+            @Nullable String advice, boolean hasOnlyTornTail) {
         long records() {
             return keys + commands;
         }
@@ -85,13 +89,15 @@ final class SavedDataReader {
             try (var bytes = file.read()) {
                 readFile(file, new RespInput(observed(file, bytes)));
             } catch (IOException | UncheckedIOException | RdbFormatException corrupt) {
+                if (corrupt instanceof RdbFormatException it && it.mayBeNewer())
+                    advice = FOR_NEWER_FORMAT;
                 flaws.add(file.name + ", " + reasonOf(corrupt));
                 break;
             }
         }
         if (data.flaw != null) flaws.add(data.flaw);
         return new Summary(keys, commands, (int) checksum.getValue(), List.copyOf(flaws),
-                isUnsupported, hasTornTail && flaws.size() == 1);
+                advice, hasTornTail && flaws.size() == 1);
     }
 
     private static String reasonOf(Exception corrupt) {
@@ -173,7 +179,7 @@ final class SavedDataReader {
         try {
             receiver.onCommand(database, command, isOfRedis7);
         } catch (ProtocolException unfit) {
-            isUnsupported = true;
+            advice = RefusalAdvice.WITHOUT_HISTORY;
             throw unfit;
         }
     }
@@ -186,7 +192,7 @@ final class SavedDataReader {
         try {
             return new ReplicatedCommand(in.readCommand());
         } catch (RespInput.TooLongException tooLong) {
-            isUnsupported = true;
+            advice = RefusalAdvice.WITHOUT_HISTORY;
             throw tooLong;
         } catch (ProtocolException | ServerError malformed) {
             throw new ProtocolException("this is not a command");
@@ -218,8 +224,8 @@ final class SavedDataReader {
         }
 
         @Override
-        public void onModuleData(String module) {
-            next.onModuleData(module);
+        public void onLeftOut(String what) {
+            next.onLeftOut(what);
         }
 
         @Override

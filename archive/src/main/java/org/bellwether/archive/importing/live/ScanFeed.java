@@ -109,6 +109,7 @@ final class ScanFeed implements ShardFeed {
                 run.rules.needs.addLibraries(command);
                 spool.add(command);
             });
+            run.rules.noticeBlessings(keys.source());
             var after = shard.requireHistory(keys.source(), before.history());
             return new ShardCopy(this, StreamPosition.scanned(after.history()), count.sum(),
                     target -> spool.drainTo(target, count.sum(), run.copiedKeys));

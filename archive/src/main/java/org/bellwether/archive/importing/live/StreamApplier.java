@@ -127,17 +127,27 @@ final class StreamApplier {
         }
         var changed = run.changed();
         if (changed != null) command.addKeysTo(changed, database);
+        var leftOut = command.leftOut();
+        if (leftOut != null && run.rules.leaveOut(leftOut)) run.reporter.say("left out " + leftOut);
         if (command.isOfFunctions()) {
             performAlone(() -> run.write(command.asRepeatable()));
         } else if (command.name().startsWith("flush") && shard.isOfCluster()) {
             performAlone(this::deleteAll);
         } else {
-            for (var words : command.translate(run.rules, shard.version().isAtLeast7())) {
+            for (var words : translate(command)) {
                 if (++count <= start.done()) continue;
                 unit.add(restOf(new ImportedCommand(database, words)));
                 unitBytes += unit.getLast().bytes();
                 if (unitBytes > ImportWriter.UNIT_BYTES_MAX) submit(after(count));
             }
+        }
+    }
+
+    private List<List<byte[]>> translate(ReplicatedCommand command) {
+        try {
+            return command.translate(run.rules, shard.version().isAtLeast7());
+        } catch (ImportException needsExcludedKey) {
+            throw needsExcludedKey.adding(ImportException.BEGIN_AGAIN);
         }
     }
 

@@ -33,13 +33,20 @@ class ReplicatedCommandTest {
             XADD s MAXLEN = 5 LIMIT 9 1-1 limit v | XADD s MAXLEN = 5 1-1 limit v
             XADD s IDMP p m 1-1 f v               | XADD s 1-1 f v; XRESTORE s MESSAGE p m 1-1
             XADD s IDMP p m * f v                 | ''
+            JSON.SET tmp:a $ 1                    | ''
+            JSON.MSET tmp:a $ 1 tmp:b $ 2         | ''
+            BLESS SET jobs NO-EVICT               | ''
+            FT.CREATE index ON JSON SCHEMA a TEXT | ''
+            FT.DROPINDEX tmp:index DD             | FT.DROPINDEX tmp:index DD
+            LMOVEM tmp:a jobs LEFT RIGHT COUNT 2  | LMOVEM tmp:a jobs LEFT RIGHT COUNT 2
+            JSON.NEWER tmp:a jobs                 | JSON.NEWER tmp:a jobs
             """)
     void commandKeepsItsEffectOnTheImportedKeys(String sent, String applied) {
         assertEquals(applied, translate(sent));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"RENAME tmp:a b", "SUNIONSTORE a b tmp:c"})
+    @ValueSource(strings = {"RENAME tmp:a b", "SUNIONSTORE a b tmp:c", "JSON.MSET tmp:a $ 1 b $ 2"})
     void commandThatNeedsAnExcludedKeyStopsTheImport(String sent) {
         assertThrows(ImportException.class, () -> translate(sent));
     }

@@ -19,6 +19,8 @@ enum DumpType {
     HASH_WITH_DATES(24), HASH_LISTPACK_WITH_DATES(25),
     // Since Redis 8.6 and 8.8.
     STREAM_4(26), STREAM_5(27),
+    // Since Redis 8.10: compact hashes. In a file, they name a template that has their fields.
+    COMPACT_HASH_LISTPACK(29), TEMPLATE_HASH_LISTPACK(30), COMPACT_HASH(31), TEMPLATE_HASH(32),
     // Since Valkey 9.
     VALKEY_HASH_WITH_DATES(22);
     // @formatter:on
@@ -46,6 +48,6 @@ enum DumpType {
         }
         throw new RdbFormatException(code == ModuleValues.TYPE || code == ModuleValues.TYPE - 1
                 ? "it has the type of a module"
-                : "it has type " + code + ", which does not exist in Bellwether");
+                : "it has type " + code + ", which does not exist in Bellwether", true);
     }
 }

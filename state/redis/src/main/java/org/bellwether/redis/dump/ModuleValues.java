@@ -25,6 +25,19 @@ final class ModuleValues {
     /// Skips a value, and returns the ID of its module.
     static long skip(RdbReader in) {
         long module = in.readNumber();
+        skipFields(in);
+        return module;
+    }
+
+    /// Skips what modules have attached to the next key. Each part begins with the ID of its class.
+    static void skipKeyMetadata(RdbReader in) {
+        for (int left = in.readCount(); left > 0; left--) {
+            in.readBytes(Integer.BYTES);
+            skipFields(in);
+        }
+    }
+
+    private static void skipFields(RdbReader in) {
         for (long tag = in.readNumber(); tag != END; tag = in.readNumber()) {
             switch (Math.clamp(tag, -1, STRING + 1)) {
                 case SIGNED, UNSIGNED -> in.readNumber();
@@ -34,7 +47,6 @@ final class ModuleValues {
                 default -> throw new RdbFormatException();
             }
         }
-        return module;
     }
 
     /// The ID begins with the name of the type.

@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
@@ -14,14 +18,22 @@ import org.bellwether.redis.rdb.RdbSource;
 import org.bellwether.redis.toolkit.Words;
 import org.jspecify.annotations.Nullable;
 
-/// Reads an RDB file of Redis or Valkey, record by record, at constant memory.
+/// Reads an RDB file of Redis or Valkey, record by record. It keeps only the templates of hashes in
+/// memory.
 public final class RdbFileReader {
+    /// What `BLESS` has set, for [Visitor#onLeftOut].
+    public static final String BLESSINGS = "the flags of BLESS, so maxmemory-policy treats those keys"
+            + " like all others";
+
     static final int FUNCTION = 245;
     static final int ATTRIBUTE = 250;
     static final int DATE_MILLIS = 252;
     static final int DATABASE = 254;
     static final int END = 255;
-    private static final int SLOT_IMPORT = 243;
+    private static final int BLESSING = 241;
+    private static final int HASH_TEMPLATE = 242;
+    private static final int KEY_METADATA = 243;
+    private static final int VALKEY_SLOT_IMPORT = 243;
     private static final int SLOT_SIZES = 244;
     private static final int EARLY_FUNCTION = 246;
     private static final int MODULE_DATA = 247;
@@ -38,6 +50,7 @@ public final class RdbFileReader {
 
     private final RdbReader in;
     private final Visitor visitor;
+    private final Map<Long, List<byte[]>> templates = new HashMap<>();
     private int version;
     private long database;
     private long expiresMillis = RdbKey.NEVER;
@@ -61,8 +74,10 @@ public final class RdbFileReader {
 
         default void onAttribute(String name, String value) {}
 
-        /// Called for skipped data of a module that belongs to no key.
-        default void onModuleData(String module) {}
+        /// Called for a skipped record that is no key and no library.
+        ///
+        /// @param what names it for an operator
+        default void onLeftOut(String what) {}
 
         /// Called if a Valkey was receiving slots, so that it may have only some of their keys.
         default void onSlotImport() {
@@ -124,12 +139,17 @@ public final class RdbFileReader {
                     ? ""
                     : ", in the key " + Words.shown(key.name().array()) + " of database "
                             + database)
-                    + ": " + what);
+                    + ": " + what, corrupt.mayBeNewer());
         }
     }
 
     private void readHeader() {
         var header = new String(in.readBytes(HEADER_BYTES), ISO_8859_1);
+        if (header.startsWith("VCS")) {
+            throw new RdbFormatException("Valkey has compressed the whole file with lz4 or zstd."
+                    + " Run `CONFIG SET rdbcompression yes` there, and then SAVE, or BGREWRITEAOF"
+                    + " for an AOF. `bell import` can also copy from the running server");
+        }
         if (!header.matches("REDIS[0-9]{4}|VALKEY[0-9]{3}"))
             throw new RdbFormatException(
                     "this is not an RDB file, which begins with REDIS or VALKEY");
@@ -157,16 +177,49 @@ public final class RdbFileReader {
             case SIZES -> skipNumbers(2);
             case SLOT_SIZES -> skipNumbers(3);
             case FREQUENCY -> in.readByte();
-            case MODULE_DATA -> visitor.onModuleData(ModuleValues.nameOf(ModuleValues.skip(in)));
+            case MODULE_DATA -> visitor
+                    .onLeftOut("what modules keep outside of keys, such as search indexes: "
+                            + ModuleValues.nameOf(ModuleValues.skip(in)));
             default -> {
-                if (code == SLOT_IMPORT && version >= RdbReader.VALKEY_VERSION)
-                    readSlotImport();
-                else if (code >= FIRST_OPCODE)
-                    throw new RdbFormatException("a record has the unknown code " + code);
-                else
+                if (code < FIRST_OPCODE)
                     readKey(code);
+                else if (!isOfValkey())
+                    readRecordOfRedis(code);
+                else if (code == VALKEY_SLOT_IMPORT)
+                    readSlotImport();
+                else
+                    throw unknownRecord(code);
             }
         }
+    }
+
+    private boolean isOfValkey() {
+        return version >= RdbReader.VALKEY_VERSION;
+    }
+
+    private void readRecordOfRedis(int code) {
+        switch (code) {
+            case BLESSING -> visitor.onLeftOut(BLESSINGS);
+            case HASH_TEMPLATE -> readTemplate();
+            case KEY_METADATA -> {
+                ModuleValues.skipKeyMetadata(in);
+                visitor.onLeftOut("the metadata that modules have attached to keys");
+            }
+            default -> throw unknownRecord(code);
+        }
+    }
+
+    private static RdbFormatException unknownRecord(int code) {
+        return new RdbFormatException("a record has the unknown code " + code, true);
+    }
+
+    /// Its ID, and the names of its fields.
+    private void readTemplate() {
+        long id = in.readNumber();
+        var names = new ArrayList<byte[]>();
+        for (int left = in.readCount(); left > 0; left--)
+            names.add(in.readString());
+        RdbFormatException.require(skippedBytes == 0 && templates.put(id, names) == null);
     }
 
     /// The release candidates of Redis 7.0 store the name, the engine and a description outside the code.
@@ -211,11 +264,9 @@ public final class RdbFileReader {
     private @Nullable String readParts(int type, Consumer<ValuePart> parts) {
         if (type == ModuleValues.TYPE)
             return "it has the type " + ModuleValues.nameOf(ModuleValues.skip(in)) + " of a module";
-        if (type == ArrayValues.TYPE && version < RdbReader.VALKEY_VERSION) {
-            ArrayValues.skip(in);
-            return "it is an array, which does not exist in Bellwether";
-        }
-        var value = new FileValueInput(in);
+        var foreign = ForeignValues.skip(type, isOfValkey(), in);
+        if (foreign != null) return "it is " + foreign + ", which does not exist in Bellwether";
+        var value = new FileValueInput(in, templates);
         new ValueReader(value, parts).read(DumpType.of(type, version));
         if (skippedBytes > 0) return String.valueOf(Limits.checkString(skippedBytes));
         return value.isConsistent() ? null : "its value is corrupt";

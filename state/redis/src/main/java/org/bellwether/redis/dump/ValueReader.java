@@ -2,9 +2,11 @@ package org.bellwether.redis.dump;
 
 import static org.bellwether.redis.rdb.RdbFormatException.require;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.bellwether.redis.collection.Doubles;
 import org.bellwether.redis.hash.HashField;
 import org.bellwether.redis.rdb.Packing;
@@ -16,6 +18,9 @@ final class ValueReader {
     // How a part of a list is stored.
     private static final int PLAIN = 1;
     private static final int PACKED = 2;
+    // How a compact hash stores the names of its fields.
+    private static final int PACKED_NAMES = 0;
+    private static final int PLAIN_NAMES = 1;
     // These stand in the place of the length of a score's text.
     private static final int NOT_A_NUMBER = 253;
     private static final int POSITIVE_INFINITY = 254;
@@ -58,6 +63,13 @@ final class ValueReader {
                 in.fields.readFixed();
                 readPackedFields(Packing.LISTPACK, true);
             }
+            case COMPACT_HASH -> readValues(readNames());
+            case TEMPLATE_HASH -> readValues(in.template(in.fields.readNumber()));
+            case COMPACT_HASH_LISTPACK -> {
+                var names = readNames();
+                readPackedValues(_ -> names);
+            }
+            case TEMPLATE_HASH_LISTPACK -> readPackedValues(in::template);
             case STREAM_1, STREAM_2, STREAM_3, STREAM_4, STREAM_5 ->
                 new StreamValueReader(in, type, parts).read();
         }
@@ -153,6 +165,35 @@ final class ValueReader {
             addField(items.get(i), items.get(i + 1),
                     date == 0 ? HashField.NEVER : checkedDate(date));
         }
+    }
+
+    private List<byte[]> readNames() {
+        var names = new ArrayList<byte[]>();
+        long form = in.fields.readNumber();
+        if (form == PACKED_NAMES) {
+            in.readPacked(Packing.LISTPACK, names::addAll);
+        } else {
+            require(form == PLAIN_NAMES);
+            for (int left = in.fields.readCount(); left > 0; left--)
+                names.add(in.readElement());
+        }
+        return names;
+    }
+
+    private void readValues(List<byte[]> names) {
+        for (var name : names)
+            addField(name, in.readElement(), HashField.NEVER);
+    }
+
+    /// The ID of the template precedes the values.
+    private void readPackedValues(LongFunction<List<byte[]>> templates) {
+        in.readPacked(Packing.LISTPACK, items -> {
+            require(!items.isEmpty());
+            var names = templates.apply(ValueInput.integer(items.getFirst()));
+            require(names.size() == items.size() - 1);
+            for (int i = 0; i < names.size(); i++)
+                addField(names.get(i), items.get(i + 1), HashField.NEVER);
+        });
     }
 
     private void addField(byte[] name, byte[] value, long date) {

@@ -1,5 +1,8 @@
 package org.bellwether.redis.rdb;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
 /// Writes a payload for [RdbReader] or for Redis. It compresses nothing.
 public final class RdbWriter {
     /// The version of Redis 7.0.
@@ -10,6 +13,15 @@ public final class RdbWriter {
     private final ByteOutput out = new ByteOutput();
     /// Of the bytes that were [taken][#take].
     private long takenChecksum;
+
+    /// Returns a payload as it is, unless its checksum is zero, which stands for none.
+    public static byte[] withChecksum(byte[] payload) {
+        int at = payload.length - Long.BYTES;
+        if (payload.length < FOOTER_BYTES || ByteBuffer.wrap(payload).getLong(at) != 0)
+            return payload;
+        return ByteBuffer.wrap(payload.clone()).order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(at, Crc64.of(payload, at)).array();
+    }
 
     /// Returns the number of bytes so far.
     public int length() {
