@@ -67,7 +67,9 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     /// One write may bring, change and return this much on any node, …
     public static final int WRITE_BYTES_MIN = 40 * 1024 * 1024;
     /// … and up to this much if all members have the memory.
-    public static final int WRITE_BYTES_MAX = 128 * 1024 * 1024;
+    public static final int WRITE_BYTES_MAX = 512 * 1024 * 1024;
+    /// The keys and values that one request brings, however large the [write limit][#writeBytesFor] is.
+    public static final int REQUEST_BYTES_MAX = 128 * 1024 * 1024;
     /// One write may have this many commands or keys on any node, …
     public static final int WRITE_PARTS_MIN = 128 * 1024;
     /// … and up to this many if all members have the memory.
@@ -186,18 +188,20 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
                 httpPipelineMax, httpConnectionsMax, httpHeaderBytesMax, membersMax);
     }
 
-    /// Returns the limit for the keys and values that one write brings. It is [#batchBytesMax], but
-    /// only one value and some keys for a [small heap][#forHeapOf].
+    /// Returns the limit for the keys and values that one write brings. It is [#batchBytesMax] up to
+    /// [#REQUEST_BYTES_MAX], but only one value and some keys for a [small heap][#forHeapOf].
     public int requestBytesMax() {
         return valueBytesMax == SMALL_HEAP_VALUE_BYTES && isForLeader()
                 ? valueBytesMax + 64 * KIB
-                : batchBytesMax;
+                : Math.min(batchBytesMax, REQUEST_BYTES_MAX);
     }
 
     /// Returns the limit for all loaded scripts and functions. Each node holds them in memory, and a
     /// write that deletes all keys stores them again.
     public int scriptsBytesMax() {
-        return isForLeader() ? Math.min(batchBytesMax / 2, requestBytesMax()) : SCRIPTS_BYTES_MAX;
+        return isForLeader()
+                ? Math.min(Math.min(batchBytesMax, REQUEST_BYTES_MAX) / 2, requestBytesMax())
+                : SCRIPTS_BYTES_MAX;
     }
 
     /// Whether these are the limits of writes that the leader executes.

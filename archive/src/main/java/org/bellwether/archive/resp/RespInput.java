@@ -160,7 +160,7 @@ public final class RespInput {
     }
 
     private byte[] readString(long length) throws IOException {
-        if (length > Limits.WRITE_BYTES_MAX) {
+        if (length > Limits.REQUEST_BYTES_MAX) {
             throw new TooLongException("a string has " + length + " bytes, and the limit is "
                     + Limits.STRING_BYTES_MAX);
         }

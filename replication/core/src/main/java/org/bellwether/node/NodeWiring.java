@@ -135,7 +135,7 @@ final class NodeWiring {
 
         // Memory, and messages between nodes.
         this.memory = new MemoryAccount(MemoryBudget.of(settings.heapBytes(), 0));
-        this.heaps = new MemberHeaps(settings, context);
+        this.heaps = new MemberHeaps(settings, context, local.machine()::version);
         this.versions = new PeerVersions(checks, parts.state().machine()::version);
         this.olderLeader = new OlderLeaderWatch(local, context);
         this.sender = new PeerSender(transport, platform, limits, context, versions);

@@ -16,6 +16,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,26 @@ class WriteLimitTest {
         assertInstanceOf(Refusal.OverLimit.class, small.check(batch));
         assertEquals(Limits.WRITE_BYTES_MIN, small.batchBytesMax());
         assertNull(Limits.DEFAULT.forHeapOf(GIB / 2).check(batch));
+    }
+
+    @Test
+    void theLimitExceedsThatOfRelease070OnlyFromVersion11_andNeverForARequest(
+            @TempDir Path directory) throws Exception {
+        try (var cluster = new LocalCluster(directory, 1, LocalCluster.STEADY,
+                MaintenanceConfig.DEFAULT, RulesVersion.V10)) {
+            cluster.awaitReady();
+            awaitLimit(cluster, 128 << 20);
+            var node = cluster.leader();
+            node.stop();
+            cluster.machineVersion = RulesVersion.V11;
+            cluster.heapBytes = 4 * GIB;
+            var upgraded = cluster.start(node.self);
+            cluster.awaitReady();
+            assertEquals(128 << 20, limitAt(upgraded));
+            upgraded.store.write(new Command.Upgrade(), LocalCluster.TIMEOUT).join().orThrow();
+            awaitLimit(cluster, 256 << 20);
+        }
+        assertEquals(128 << 20, Limits.DEFAULT.forHeapOf(4 * GIB).requestBytesMax());
     }
 
     @Test

@@ -3,11 +3,13 @@ package org.bellwether.node.membership;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 
 /// Knows the heaps of all members, and the limits of a write that follow from the smallest one. Read
@@ -19,17 +21,22 @@ import org.bellwether.transport.PeerMessage;
 public final class MemberHeaps {
     /// Heartbeats between two reports of a node whose heap the leader knows.
     private static final int REPORT_HEARTBEATS = 10;
+    /// A node of release 0.7.0 takes no larger write than this heap allows, whatever its own is.
+    private static final long VERSION_10_HEAP_BYTES_MAX = 2L << 30;
 
     private final NodeId self;
     private final long ownBytes;
     private final Limits limits;
     private final NodeContext context;
+    private final IntSupplier version;
     private final Map<NodeId, Long> heaps = new TreeMap<>();
     private long smallestBytes;
     private Limits writeLimits;
     private int heartbeatsUntilReport;
 
-    public MemberHeaps(NodeSettings settings, NodeContext context) {
+    /// @param version of the cluster, as far as this node has applied it
+    public MemberHeaps(NodeSettings settings, NodeContext context, IntSupplier version) {
+        this.version = version;
         this.self = settings.self();
         this.ownBytes = settings.heapBytes();
         this.limits = settings.limits();
@@ -72,11 +79,13 @@ public final class MemberHeaps {
         context.send(leader, new PeerMessage.Heaps(Collections.singletonMap(self, ownBytes)));
     }
 
-    /// Follows the membership.
+    /// Follows the membership, and the version of the cluster.
     public void update(Raft raft) {
         var membership = raft.membership();
         heaps.keySet().removeIf(node -> !node.equals(self) && membership.find(node) == null);
-        long smallest = ownBytes;
+        long smallest = version.getAsInt() >= RulesVersion.V11
+                ? ownBytes
+                : Math.min(ownBytes, VERSION_10_HEAP_BYTES_MAX);
         for (var member : membership.members())
             smallest = Math.min(smallest, heaps.getOrDefault(member.id(), 0L));
         if (smallest != smallestBytes) writeLimits = limits.forHeapOf(smallest);

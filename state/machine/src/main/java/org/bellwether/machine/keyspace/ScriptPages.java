@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param version    number of changes so far
 /// @param replacedAt the version of the last change that did not append
 public record ScriptPages(long version, long replacedAt, int length) {
-    public static final int BYTES_MAX = Limits.WRITE_BYTES_MAX / 2;
+    public static final int BYTES_MAX = Limits.REQUEST_BYTES_MAX / 2;
     static final ScriptPages NONE = new ScriptPages(0, 0, 0);
 
     private static final int PAGE_BYTES = 16 * 1024;

@@ -106,7 +106,7 @@ final class ValueRestorer {
         long bytes = Words.bytesOf(entry);
         int bytesMax = call.isReplayOfVersion4()
                 ? call.limits().batchBytesMax()
-                : Limits.WRITE_BYTES_MAX;
+                : Limits.REQUEST_BYTES_MAX;
         if (bytes > bytesMax)
             throw new RefusalException(new Refusal.OverLimit("entry", bytes, bytesMax, "bytes"));
         call.work().hold(ENTRY_OBJECTS, bytes + (long) Long.BYTES * entry.size());
