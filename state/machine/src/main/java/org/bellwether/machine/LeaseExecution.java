@@ -9,6 +9,7 @@ import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.Catalog;
@@ -37,10 +38,7 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
             case LeaseEdit.Grant grant -> lease == null
                     ? grant(grant)
                     : new Outcome.Refused(new Refusal.Conflict("a lease has this ID already"));
-            case LeaseEdit.Renew(var _, var user) ->
-                lease != null && LeaseRow.mayRenew(user, lease.owner())
-                        ? leased(lease, List.of())
-                        : absent;
+            case LeaseEdit.Renew renewal -> outcomeOf(renewal, lease, keyspace.revision());
             case LeaseEdit.Describe(var _, var user) ->
                 lease != null && LeaseRow.mayRenew(user, lease.owner()) ? describe(lease) : absent;
             case LeaseEdit.Enumerate(var user) -> enumerate(user);
@@ -54,6 +52,13 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
                 yield applied(Result.Done.DONE);
             }
         };
+    }
+
+    /// @param lease null if there is none with the renewal's ID
+    static Outcome outcomeOf(LeaseEdit.Renew renewal, @Nullable LeaseRow lease, Revision at) {
+        if (lease == null || !LeaseRow.mayRenew(renewal.user(), lease.owner()))
+            return new Outcome.Refused(new Refusal.NoLease(renewal.id()));
+        return new Outcome.Applied(leased(lease, List.of()), at);
     }
 
     private Outcome grant(LeaseEdit.Grant grant) {
@@ -100,8 +105,8 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
     }
 
     private Outcome describe(LeaseRow lease) {
-        return leased(lease, keysOf(lease).stream().filter(key -> key.database() == 0)
-                .map(Location::key).sorted().toList());
+        return applied(leased(lease, keysOf(lease).stream().filter(key -> key.database() == 0)
+                .map(Location::key).sorted().toList()));
     }
 
     /// Leaves out the keys of flushed databases.
@@ -133,9 +138,8 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
         if (hasChanged) keys.advance();
     }
 
-    private Outcome leased(LeaseRow lease, List<Bytes> itsKeys) {
-        return applied(
-                new Result.Leased(lease.id(), lease.ttlMillis(), lease.ttlMillis(), itsKeys));
+    private static Result leased(LeaseRow lease, List<Bytes> itsKeys) {
+        return new Result.Leased(lease.id(), lease.ttlMillis(), lease.ttlMillis(), itsKeys);
     }
 
     private Outcome applied(Result result) {

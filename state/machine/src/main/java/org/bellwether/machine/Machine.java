@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
@@ -274,6 +275,11 @@ public final class Machine implements ChangeFeed {
 
     public @Nullable LeaseRow lease(long id) {
         return LeaseRow.find(applied, id);
+    }
+
+    /// Returns the outcome that a renewal has on the applied state. It changes no row.
+    public Outcome outcomeOf(LeaseEdit.Renew renewal) {
+        return LeaseExecution.outcomeOf(renewal, lease(renewal.id()), revision());
     }
 
     /// See [LeaseRow#idAt].

@@ -144,8 +144,9 @@ public final class SentRequests {
                 unknown.answer(write,
                         Objects.requireNonNullElse(forward.whyNoProof, Cause.LARGE_REPLY), why);
             } else {
+                // A renewal may pass earlier writes, which can still be repeated.
                 if (write.command.change == null && write.ack != Ack.LEADER
-                        && isResult(answer.outcome()))
+                        && !write.command.isRenewal && isResult(answer.outcome()))
                     runWrites.add(forward, answer.index());
                 write.answer(answer.outcome());
             }

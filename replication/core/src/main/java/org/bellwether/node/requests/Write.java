@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Sequence;
@@ -29,6 +30,7 @@ public final class Write {
     public final boolean isScript;
     public final boolean isSequence;
     public final boolean isPiece;
+    public final boolean isRenewal;
     /// Whether the command can only make the tables smaller. Such writes may use the reserved disk
     /// space.
     public final boolean onlyRemoves;
@@ -54,6 +56,7 @@ public final class Write {
         this.decoded = bytes <= KEPT_BYTES_MAX || this.encoded == null ? command : null;
         this.isUndecoded = false;
         this.isPiece = command instanceof Upload.Piece;
+        this.isRenewal = command instanceof LeaseEdit.Renew;
         requireKnownCalls(command, table);
     }
 
@@ -63,6 +66,7 @@ public final class Write {
         this.isScript = false;
         this.isSequence = false;
         this.isPiece = false;
+        this.isRenewal = false;
         // Its execution shows whether it needs space.
         this.onlyRemoves = true;
         this.isUndecoded = true;

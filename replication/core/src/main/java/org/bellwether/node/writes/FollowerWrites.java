@@ -43,6 +43,8 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
         var accepted = new ArrayList<PendingWrite>();
         var taken = new ArrayList<>(stages.inbox.takeStops());
         taken.addAll(stages.forwarded.take(raft.membership().members().size()));
+        // The leader answers these also while a script holds up the other writes.
+        taken.addAll(stages.inbox.takeRenewals());
         long nowNanos = parts.loop().nanoTime();
         for (var write : taken) {
             if (write.dropIfUnwanted(parts.loop())

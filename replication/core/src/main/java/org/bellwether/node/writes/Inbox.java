@@ -3,9 +3,12 @@ package org.bellwether.node.writes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
+import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
@@ -34,6 +37,7 @@ public final class Inbox {
     private long largeBytes;
     /// Counts each [Command.Change], such as a join, a transfer or the stop of a script.
     private int changes;
+    private int renewals;
 
     Inbox(Limits limits, InvariantChecks checks) {
         this.limits = limits;
@@ -87,6 +91,7 @@ public final class Inbox {
 
     private void count(PendingWrite write) {
         if (write.command.change != null) changes++;
+        if (write.command.isRenewal) renewals++;
         largeBytes += largeBytesOf(write);
         bytes += write.command.bytes;
     }
@@ -129,6 +134,7 @@ public final class Inbox {
         bytes = 0;
         largeBytes = 0;
         changes = 0;
+        renewals = 0;
         return all;
     }
 
@@ -142,6 +148,20 @@ public final class Inbox {
         return changes > 0 && contains(stops) ? take(stops) : List.of();
     }
 
+    /// Takes the renewals of leases, which change nothing, and so need not wait for other writes.
+    /// One stays behind the grant or the revocation of its lease.
+    List<PendingWrite> takeRenewals() {
+        if (renewals == 0) return List.of();
+        var edited = new HashSet<Long>();
+        return take(write -> {
+            if (!(write.command.ifSmall() instanceof LeaseEdit edit)) return false;
+            if (edit instanceof LeaseEdit.Grant || edit instanceof LeaseEdit.Revoke)
+                edited.add(edit.id());
+            return write.command.isRenewal && write.ack == Ack.QUORUM
+                    && !edited.contains(edit.id());
+        });
+    }
+
     /// Takes the writes before the first one that does not fit.
     public List<PendingWrite> takeWhile(Predicate<PendingWrite> fits) {
         int count = 0;
@@ -152,6 +172,7 @@ public final class Inbox {
         var taken = new ArrayList<>(first);
         for (var write : first) {
             if (write.command.change != null) changes--;
+            if (write.command.isRenewal) renewals--;
             bytes -= write.command.bytes;
             largeBytes -= largeBytesOf(write);
         }
@@ -260,13 +281,16 @@ public final class Inbox {
         long bytesSum = 0;
         long largeBytesSum = 0;
         int changesSum = 0;
+        int renewalsSum = 0;
         for (var write : writes) {
             bytesSum += write.command.bytes;
             largeBytesSum += largeBytesOf(write);
             if (write.command.change != null) changesSum++;
+            if (write.command.isRenewal) renewalsSum++;
         }
         checks.expectTotal(bytes, "the bytes of waiting writes", bytesSum);
         checks.expectTotal(largeBytes, "the bytes of large waiting writes", largeBytesSum);
         checks.expectTotal(changes, "the waiting cluster changes", changesSum);
+        checks.expectTotal(renewals, "the waiting renewals", renewalsSum);
     }
 }

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.function.Predicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
@@ -49,7 +50,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A write runs on the loop. If it is too *slow* for that, it starts again as an [OffLoopWrite]. If
 /// its mutations are too *large* for an entry, they become a [PiecedEntry]. Later writes wait
-/// meanwhile, but heartbeats and reads go on. [ExecutorState] has the transitions.
+/// meanwhile, but heartbeats and reads go on, and beside a script also the renewals of leases.
+/// [ExecutorState] has the transitions.
 final class WriteExecutor implements Execution {
     private static final long TURN_NANOS = NodeLimits.TURN_CALL_TIME.toNanos();
     /// Decoding a larger command takes too long for the loop.
@@ -437,6 +439,7 @@ final class WriteExecutor implements Execution {
 
     /// Continues a slow or a large write, for one turn of the loop.
     void proceed() {
+        if (state instanceof OffLoop it && it.slow().write.command.isScript) renewLeases();
         if (nextTurn.isPending()) return;
         switch (state) {
             case Idle _ -> {
@@ -445,6 +448,19 @@ final class WriteExecutor implements Execution {
             case Running(var slow) -> runSlice(slow);
             case AppendingPieces pieces -> appendPieces(pieces);
         }
+    }
+
+    /// Executes the waiting renewals as if they had come before the script that is under way. Their
+    /// holders would otherwise give their locks up while it runs.
+    private void renewLeases() {
+        if (storage.appliedIndex() < raft.last().index()) return;
+        var executed = new ExecutedWrites();
+        for (var write : stages.inbox.takeRenewals()) {
+            if (dropIfUnwanted(write)) continue;
+            var renewal = (LeaseEdit.Renew) write.command.decode(machine.calls());
+            executed.add(write, leases.executed(write, machine.outcomeOf(renewal)), 0);
+        }
+        if (!executed.isEmpty()) stages.unchanged.add(raft, executed, 0);
     }
 
     private void runSlice(OffLoopWrite slow) {
