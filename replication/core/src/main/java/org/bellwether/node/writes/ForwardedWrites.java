@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,6 +24,11 @@ import org.bellwether.transport.PeerMessage.Forward;
 /// This node sends a write again only if it has proof that the write never ran. It then goes before
 /// all later writes ([WriteOrder]).
 final class ForwardedWrites {
+    /// The leader gives a write up this long before its deadline. The caller then learns that it
+    /// was not applied, whereas this node could only say that it does not know.
+    private static final long REPLY_NANOS = Duration.ofMillis(500).toNanos();
+    /// A message has one timeout for all its writes.
+    private static final long DEADLINE_SPREAD_NANOS = Duration.ofMillis(50).toNanos();
 
     private final Limits limits;
     private final Machine machine;
@@ -70,12 +76,12 @@ final class ForwardedWrites {
     }
 
     /// Sends the writes in order. Consecutive writes share a message if they wait for the same
-    /// acknowledgement.
+    /// acknowledgement, and about as long.
     void forward(Raft raft, List<PendingWrite> writes, long nowNanos) {
         var part = new ArrayList<PendingWrite>();
         long bytes = 0;
         for (var write : writes) {
-            if (!part.isEmpty() && (!canShare(part.getLast(), write)
+            if (!part.isEmpty() && (!canShare(part.getFirst(), write)
                     || bytes + write.command.bytes > limits.entryBytesMax())) {
                 send(raft, part, nowNanos);
                 part = new ArrayList<>();
@@ -90,7 +96,10 @@ final class ForwardedWrites {
     /// Writes with [Ack#ALL] travel alone, because the leader answers each at its own deadline.
     private static boolean canShare(PendingWrite one, PendingWrite next) {
         return one.ack == next.ack && one.ack != Ack.ALL
-                && (one.command.change == null) == (next.command.change == null);
+                && (one.command.change == null) == (next.command.change == null)
+                && one.isPatient() == next.isPatient() && (one.isPatient()
+                        || Math.abs(
+                                one.deadlineNanos - next.deadlineNanos) <= DEADLINE_SPREAD_NANOS);
     }
 
     private void send(Raft raft, List<PendingWrite> writes, long nowNanos) {
@@ -111,9 +120,12 @@ final class ForwardedWrites {
             bytes += write.command.bytes;
         }
         // The leader answers at its deadline, and the reply must arrive before the caller's.
-        if (ack == Ack.ALL) timeoutNanos -= timeoutNanos / 4;
-        int millis = Math.clamp(timeoutNanos / 1_000_000, 1, limits.timeoutMillisMax());
         boolean changesTables = writes.getFirst().command.change == null;
+        if (ack == Ack.ALL)
+            timeoutNanos -= timeoutNanos / 4;
+        else if (changesTables && !writes.getFirst().isPatient())
+            timeoutNanos -= Math.min(timeoutNanos / 4, REPLY_NANOS);
+        int millis = Math.clamp(timeoutNanos / 1_000_000, 1, limits.timeoutMillisMax());
         var message = new Forward(sent.nextId(), Addressee.leaderOf(raft.term()), millis, ack,
                 commands,
                 changesTables

@@ -1,0 +1,113 @@
+package org.bellwether.node;
+
+import static org.bellwether.node.LocalCluster.TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What other clients see while the leader runs a script.
+class BehindScriptTest {
+    private static final Bytes KEY = Bytes.utf8("behind");
+    private static final Duration TTL = Duration.ofHours(1);
+
+    private LocalCluster cluster;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws Exception {
+        cluster = new LocalCluster(dir, 3, LocalCluster.STEADY);
+        cluster.awaitReady();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        cluster.close();
+    }
+
+    private long grant() {
+        var granted = cluster.leader().store.write(new LeaseEdit.Grant(TTL), TIMEOUT).join();
+        return ((Result.Leased) granted.orThrow().result()).id();
+    }
+
+    private static CompletableFuture<Outcome> renew(RunningNode node, long lease) {
+        return node.store.write(new LeaseEdit.Renew(lease, LeaseEdit.ANY_USER), TIMEOUT);
+    }
+
+    @Test
+    void renewalsAreAnsweredOnEveryNode_alsoBehindMoreWritesThanItMayForward() {
+        long lease = grant();
+        var waiting = new ArrayList<CompletableFuture<Outcome>>();
+        var large = new Command.Put(KEY, Bytes.wrap(new byte[Limits.DEFAULT.valueBytesMax()]));
+        try (var _ = new EndlessScript(cluster.leader())) {
+            for (int i = 0; i < 4; i++)
+                waiting.add(cluster.replica().store.write(large, TIMEOUT));
+            for (var node : cluster.nodes()) {
+                var renewed = (Result.Leased) renew(node, lease).join().orThrow().result();
+                assertEquals(TTL.toMillis(), renewed.leftMillis());
+                assertEquals(new Outcome.Refused(new Refusal.NoLease(lease + 1)),
+                        renew(node, lease + 1).join());
+            }
+            assertFalse(waiting.stream().anyMatch(CompletableFuture::isDone));
+        }
+        waiting.forEach(write -> write.join().orThrow());
+    }
+
+    @Test
+    void renewalStaysBehindTheRevocationOfItsLease() {
+        long revoked = grant();
+        long other = grant();
+        var replica = cluster.replica();
+        CompletableFuture<Outcome> renewal;
+        try (var _ = new EndlessScript(cluster.leader())) {
+            var _ = replica.store.write(new LeaseEdit.Revoke(revoked, LeaseEdit.ANY_USER), TIMEOUT);
+            renewal = renew(replica, revoked);
+            renew(replica, other).join().orThrow();
+        }
+        assertEquals(new Outcome.Refused(new Refusal.NoLease(revoked)), renewal.join());
+    }
+
+    /// A stalled machine can delay the leader's reply, so that the replica says *unknown*.
+    @Test
+    void writeThatTimesOutIsToldThatItWasNotApplied_alsoBesideOneWithMoreTime() {
+        var other = new Command.Put(Bytes.utf8("other"), KEY);
+        try (var _ = new EndlessScript(cluster.leader())) {
+            for (var node : List.of(cluster.leader(), cluster.replica())) {
+                Outcome outcome;
+                int attempts = 0;
+                do {
+                    var reply = new CompletableFuture<Outcome>();
+                    node.loop.execute(() -> {
+                        node.node.store().write(other, TIMEOUT, _ -> {});
+                        node.node.store().write(new Command.Put(KEY, KEY), Duration.ofSeconds(1),
+                                reply::complete);
+                    });
+                    outcome = reply.join();
+                } while (outcome instanceof Outcome.Unknown && ++attempts < 10);
+                assertInstanceOf(Outcome.Overloaded.class, outcome);
+            }
+        }
+        cluster.replica().store.write(other, TIMEOUT).join().orThrow();
+        var read = cluster.leader().store.read(new Read.Get(KEY), Consistency.LINEARIZABLE,
+                TIMEOUT);
+        assertInstanceOf(Result.Absent.class, read.join().orThrow().result());
+    }
+}
