@@ -21,18 +21,18 @@ async function fill(state, first, count) {
   const add = (ids, opts) => queue.addBulk(ids.map((id) => ({ name: id, data: {}, opts: { ...opts, jobId: id } })));
   if (state === 'completed') {
     await inParts(async (numbers) => {
-      // In front of the jobs that another process has added meanwhile.
-      await add(numbers.map((n) => `old-${n}`), { lifo: true });
+      await add(numbers.map((n) => `old-${n}`));
       await Promise.all(numbers.map(async () => (await take()).moveToCompleted(1, 'token', false)));
       console.log(`saved ${numbers.length} completed jobs`);
     });
+  } else {
+    await inParts(async (numbers) => {
+      const ids = numbers.map((n) => `job-${n}`);
+      await add(ids, { delay: state === 'due' ? 1 : 0, attempts: 3, removeOnComplete: { count: 100 } });
+      if (state === 'stalled') await Promise.all(ids.map(take));
+      console.log(ids.map((id) => `added ${id}`).join('\n'));
+    });
   }
-  await inParts(async (numbers) => {
-    const ids = numbers.map((n) => `job-${n}`);
-    await add(ids, { delay: state === 'due' ? 1 : 0, attempts: 3, removeOnComplete: { count: 100 } });
-    if (state === 'stalled') await Promise.all(ids.map(take));
-    console.log(ids.map((id) => `added ${id}`).join('\n'));
-  });
   await Promise.all([queue.close(), taker.close()]);
 }
 

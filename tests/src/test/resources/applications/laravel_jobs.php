@@ -58,7 +58,7 @@ if ($role == 'fill') {
     Carbon::setTestNow(Carbon::create(2020));
     // The library waits for each write. So it makes one job in a queue of its own, which is copied.
     $model = "model-$first";
-    $data = ['id' => 'job-NUMBER'];
+    $data = ['id' => 'job-NUMBER', 'text' => $state == 'due' ? bin2hex(random_bytes(900)) : ''];
     $state == 'due' ? $queue->later(1, 'Work', $data, $model) : $queue->push('Work', $data, $model);
     if ($state == 'stalled') $queue->pop($model);
     $store = app('redis')->connection()->client();

@@ -47,7 +47,7 @@ class ScriptClusterTest {
                 ? new ServerConfig(nodes.directory(number), nodes.http(number), nodes.peer(number),
                         false)
                 : nodes.config(number).withRespFlush();
-        return config.withStorage(StorageKind.MEMORY).withScriptTime(RealNode.HANG);
+        return config.withStorage(StorageKind.MEMORY);
     }
 
     @AfterAll

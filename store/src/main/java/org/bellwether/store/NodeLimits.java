@@ -157,8 +157,8 @@ public final class NodeLimits {
     /// … and for all that it has appended and not applied yet. Meanwhile other writes wait.
     public static final int APPENDED_WORK_BYTES = 64 * 1024 * 1024;
 
-    /// For how long a script may run, unless the node's settings say otherwise.
-    public static final Duration PROGRAM_TIME = Duration.ofSeconds(5);
+    /// For how long a script may run, unless the node's settings lower it.
+    public static final Duration PROGRAM_TIME = Duration.ofSeconds(60);
 
     /// Work of one [StoreCall] in an entry, in the unit of [Draft#addSteps], …
     public static final int CALL_STEPS_MAX = 5_000_000;

@@ -103,7 +103,7 @@ final class ServeOptions {
     private Duration logKeepTime = Duration.ofMinutes(1);
 
     @Option(names = "--script-time", paramLabel = "TIME", converter = Durations.class,
-            description = "Time limit for Lua scripts while this node is the leader. A script that exceeds it is rolled back (default: 5s).")
+            description = "Lower the time limit for the Lua scripts that this node runs. A script that exceeds it is rolled back (default: 60s).")
     private Duration scriptTime = NodeLimits.PROGRAM_TIME;
 
     @Option(names = "--scrub-every", paramLabel = "TIME", converter = Durations.class,

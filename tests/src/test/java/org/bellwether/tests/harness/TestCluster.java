@@ -81,7 +81,7 @@ public final class TestCluster implements AutoCloseable {
 
     /// How the JVMs of the nodes run.
     private enum Mode {
-        USUAL, DEBUGGABLE, STEADY, LARGE, ONE_GIGABYTE;
+        USUAL, DEBUGGABLE, STEADY, LARGE, ONE_GIGABYTE, FOUR_GIGABYTES;
 
         /// The nodes of a steady cluster are only slow. Others may be suspended, and then clients must
         /// move on.
@@ -100,6 +100,9 @@ public final class TestCluster implements AutoCloseable {
                         "-XX:CompilerDirectivesFile=src/test/resources/compile-ciphers.json",
                         "-Xmx" + MemoryLimit.heapBytes(1L << 30, StorageKind.ROCKSDB));
                 case LARGE -> List.of("-Xmx2g", "-XX:TieredStopAtLevel=4");
+                case FOUR_GIGABYTES -> List.of("-XX:-UseSerialGC", "-XX:+UseG1GC",
+                        "-XX:TieredStopAtLevel=4",
+                        "-Xmx" + MemoryLimit.heapBytes(4L << 30, StorageKind.ROCKSDB));
             };
         }
     }
@@ -166,9 +169,9 @@ public final class TestCluster implements AutoCloseable {
         return new TestCluster(dir, 3, 3, Mode.STEADY, Service.DROP_IN, List.of(options));
     }
 
-    /// Like [#dropIn], with the heap for the largest writes, and the optimizing compiler.
-    public static TestCluster largeDropIn(Path dir, String... options) throws StartException {
-        return new TestCluster(dir, 3, 3, Mode.LARGE, Service.DROP_IN, List.of(options));
+    /// Like [#dropIn], with the heap of `--memory-limit 4g`, and the optimizing compiler.
+    public static TestCluster largeDropIn(Path dir) throws StartException {
+        return new TestCluster(dir, 3, 3, Mode.FOUR_GIGABYTES, Service.DROP_IN, List.of());
     }
 
     /// Starts three nodes with ports for the clients of Redis and of etcd.

@@ -50,8 +50,7 @@ final class ConfinedNode implements AutoCloseable {
                 "-Xmx" + MemoryLimit.heapBytes(limitBytes, storage), "-cp",
                 System.getProperty("java.class.path"), BellProgram.MAIN_CLASS));
         var arguments = new ArrayList<>(List.of("serve", "--dir", dir.toString(), "--memory-limit",
-                (limitBytes >> 20) + "m", "--storage", storage.label(), "--resp-flush",
-                "--script-time", "30s"));
+                (limitBytes >> 20) + "m", "--storage", storage.label(), "--resp-flush"));
         arguments.addAll(options);
         int number = Ports.row(Port.values().length);
         for (var port : Port.values()) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisClusterException;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /// A worker of a published job queue meets a backlog, and the leader dies after its first job.
 ///
@@ -37,6 +39,10 @@ class BacklogsTest {
     private static final int JOBS = Integer.getInteger("bellwether.backlog.jobs", 10_000);
     /// For the cases in which one script moves the whole backlog.
     private static final int MANY_JOBS = Math.max(JOBS, 100_000);
+    private static final int OLD_JOBS = 200_000;
+    /// Laravel's have 2 KB each.
+    private static final int DUE_JOBS = 80_000;
+    private static final int HELD_UP_MILLIS = 500;
     private static final int FILLERS = 4;
     private static final int JOBS_AFTER_FAILOVER = 200;
     /// Before Kombu 5.3, a worker that stops drops the reply to its last pop (Celery's issue 4354).
@@ -67,8 +73,7 @@ class BacklogsTest {
 
     @BeforeEach
     void start() throws Exception {
-        // On a busy machine, a script takes many times as long.
-        cluster = ApplicationCluster.of(TestCluster.largeDropIn(dir, "--script-time", "60s"), dir);
+        cluster = ApplicationCluster.of(TestCluster.largeDropIn(dir), dir);
     }
 
     @AfterEach
@@ -94,7 +99,9 @@ class BacklogsTest {
     /// Behind the completed jobs wait others, with `removeOnComplete: {count: 100}`.
     @Test
     void bullMqRemovesAllOldJobsWhenItCompletesOne() throws Exception {
-        assertEquals(Set.of(), lostJobs(QueueLibrary.BULLMQ, "completed"));
+        runFillers(QueueLibrary.BULLMQ.olderProgram(), "completed", OLD_JOBS);
+        assertEquals(Set.of(),
+                lostJobsAfterAnInterruptedScript(QueueLibrary.BULLMQ, "waiting", JOBS));
         try (var store = cluster.connect(Keys.of(QueueLibrary.BULLMQ).database())) {
             assertEquals(0, store.zcard("bull:jobs:failed"));
             assertEquals(100, store.zcard("bull:jobs:completed"));
@@ -138,7 +145,8 @@ class BacklogsTest {
 
     @Test
     void laravelRunsJobsThatAreDueTogether() throws Exception {
-        assertEquals(Set.of(), lostJobs(QueueLibrary.LARAVEL, "due", MANY_JOBS));
+        assertEquals(Set.of(),
+                lostJobsAfterAnInterruptedScript(QueueLibrary.LARAVEL, "due", DUE_JOBS));
     }
 
     private static void expectAtMost(Set<String> lost, int lostMax) {
@@ -151,11 +159,34 @@ class BacklogsTest {
 
     /// Returns the jobs that are neither done nor in the store after the failover.
     private Set<String> lostJobs(QueueLibrary library, String state, int count) throws Exception {
+        return lostJobs(library, state, count,
+                worker -> awaitWhileJobsMove(Keys.of(library), worker, () -> done(worker) > 0));
+    }
+
+    /// The leader dies while it runs the worker's large script, unless that is done within a moment.
+    private Set<String> lostJobsAfterAnInterruptedScript(QueueLibrary library, String state,
+            int count) throws Exception {
+        return lostJobs(library, state, count, worker -> Await.until("the large script",
+                () -> areWritesHeldUp() || done(worker) > JOBS_AFTER_FAILOVER));
+    }
+
+    private boolean areWritesHeldUp() {
+        try (var store = cluster.connect(0)) {
+            store.getConnection().setSoTimeout(HELD_UP_MILLIS);
+            store.incr("probe");
+            return false;
+        } catch (JedisConnectionException late) {
+            return true;
+        }
+    }
+
+    private Set<String> lostJobs(QueueLibrary library, String state, int count,
+            Consumer<BellProcess> beforeKill) throws Exception {
         var program = library.olderProgram();
         var keys = Keys.of(library);
         var jobs = fill(program, state, count);
         var worker = cluster.start(program, "work", cluster.ports().getFirst());
-        awaitWhileJobsMove(keys, worker, () -> done(worker) > 0);
+        beforeKill.accept(worker);
 
         cluster.killLeader();
         long enough = done(worker) + JOBS_AFTER_FAILOVER;
@@ -174,6 +205,12 @@ class BacklogsTest {
 
     /// Returns the IDs of the jobs that have to run.
     private Set<String> fill(List<String> program, String state, int count) {
+        var jobs = new TreeSet<>(reported(runFillers(program, state, count), "added").toList());
+        assertEquals(FILLERS * Math.ceilDiv(count, FILLERS), jobs.size());
+        return jobs;
+    }
+
+    private List<BellProcess> runFillers(List<String> program, String state, int count) {
         int share = Math.ceilDiv(count, FILLERS);
         var fillers = IntStream.range(0, FILLERS).mapToObj(number -> cluster.start(program, "fill",
                 cluster.ports().getFirst(), state, Integer.toString(number * share),
@@ -186,9 +223,7 @@ class BacklogsTest {
             }
             assertEquals(0, filler.awaitExit(), "the exit code of the program that adds jobs");
         }
-        var jobs = new TreeSet<>(reported(fillers, "added").toList());
-        assertEquals(FILLERS * share, jobs.size());
-        return jobs;
+        return fillers;
     }
 
     private static long done(BellProcess worker) {
