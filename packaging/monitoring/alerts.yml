@@ -131,6 +131,17 @@ groups:
           summary: "the node at {{ $labels.instance }} rejects requests for lack of heap"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwethermemoryexhausted
 
+      - alert: BellwetherScriptKeepsFailing
+        expr: max by (job, script, database, key, limit) (bellwether_script_failing) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "the script {{ $labels.script }}{{ with $labels.key }} on the key {{ . }}{{ end }} of {{ $labels.job }} keeps exceeding a limit"
+          description: >-
+            {{ if eq $labels.limit "time" }}Raise --script-time if it is below 60s, or let the script do less in one call.
+            {{- else if eq $labels.limit "memory" }}Raise --memory-limit on all nodes, or let the script do less in one call.
+            {{- else }}No option raises this limit, so change the script or its data.{{ end }}
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherscriptkeepsfailing
+
       - alert: BellwetherImportBlocksWrites
         expr: >
           max by (job) (bellwether_importing) > 0

@@ -217,19 +217,21 @@ public final class Server implements AutoCloseable {
                 ? null
                 : UnprotectedPorts.warning(directory, config.endpoints());
         if (unprotected != null) log.warn("{}", unprotected);
-        http.reportWarnings(() -> {
+        http.reportWarnings(access -> {
             var warnings = new ArrayList<>(returned.get());
             if (unprotected != null && !security.requiresLogin()) warnings.add(unprotected);
             if (clusterFile.isOutOfSync()) {
                 warnings.add("the cluster file of " + store.node().self().name()
                         + " is not in effect; its log says why");
             }
+            for (var failure : respBackend.node().failingScripts().repeated())
+                warnings.add(failure.warning(access));
             return warnings;
         });
         metrics.reportClusterFile(clusterFile::isOutOfSync);
         metrics.countReturnedNodes(() -> returned.get().size());
         metrics.countRefusedWritesOfJava(refusedOfJava);
-        metrics.countRedisCommands(respBackend.node().statistics());
+        metrics.countRedisCommands(respBackend.node());
         metrics.reportSelfChecks(selfChecks::isFailing);
         http.reportFailedChecks(selfChecks::failures);
         http.reportIntegrity(node.integrity()::of);

@@ -43,7 +43,7 @@ final class Redactor {
             + ".*?(?=\\n\\t+at |\\z)");
     private static final Pattern URL_CREDENTIALS = Pattern.compile("://\\S*@");
     private static final Pattern TEXT_LABEL = Pattern
-            .compile("(?<=[{,](?:key|user)=\")(?:[^\"\\\\]|\\\\.)++");
+            .compile("(?<=[{,](?:key|user|script)=\")(?:[^\"\\\\]|\\\\.)++");
 
     private final SecretKeySpec secret;
 

@@ -37,6 +37,7 @@ import org.bellwether.checks.NodeIntegrity;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.WriteQueue;
+import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.tls.TlsDetector;
 import org.bellwether.http.exchange.ConnectionLogin;
 import org.bellwether.http.exchange.Exchange;
@@ -233,7 +234,7 @@ public final class HttpServer implements FrontEnd {
     }
 
     /// @param warnings of this node, beside those of the cluster; called on the loop
-    public void reportWarnings(Supplier<List<String>> warnings) {
+    public void reportWarnings(Function<Access, List<String>> warnings) {
         clusterRoutes.reportWarnings(warnings);
     }
 

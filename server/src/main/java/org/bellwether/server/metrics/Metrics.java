@@ -36,7 +36,7 @@ import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.RefusedWrites;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.node.Node;
-import org.bellwether.resp.statistics.ClientStatistics;
+import org.bellwether.resp.session.RespNode;
 import org.bellwether.storage.rocksdb.RocksStatistics;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -133,8 +133,8 @@ public final class Metrics implements AutoCloseable {
         node.countRefusedWrites("java", refused);
     }
 
-    public void countRedisCommands(ClientStatistics clients) {
-        node.countRedisCommands(clients);
+    public void countRedisCommands(RespNode redis) {
+        node.countRedisCommands(redis);
     }
 
     /// Called on the loop, before the node starts.

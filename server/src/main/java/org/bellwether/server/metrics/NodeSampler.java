@@ -36,7 +36,7 @@ import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.HistoryFigures;
 import org.bellwether.node.Node;
 import org.bellwether.node.requests.UnknownOutcomes;
-import org.bellwether.resp.statistics.ClientStatistics;
+import org.bellwether.resp.session.RespNode;
 import org.bellwether.store.ClusterEvent;
 import org.bellwether.store.ImportedRange;
 import org.bellwether.store.KeyValueStore;
@@ -54,7 +54,7 @@ final class NodeSampler {
     /// By the name of the protocol.
     private final Map<String, RefusedWrites> refusedWrites = new LinkedHashMap<>();
     private LongSupplier longestTurnNanos = () -> 0;
-    private @Nullable ClientStatistics redisClients;
+    private @Nullable RespNode redis;
     private LongSupplier returnedNodes = () -> 0;
     private BooleanSupplier isClusterFileOutOfSync = () -> false;
     private Predicate<SelfCheck> isCheckFailing = _ -> false;
@@ -86,8 +86,8 @@ final class NodeSampler {
         refusedWrites.put(protocol, refused);
     }
 
-    void countRedisCommands(ClientStatistics clients) {
-        redisClients = clients;
+    void countRedisCommands(RespNode ofNode) {
+        redis = ofNode;
     }
 
     /// See [Metrics#start].
@@ -221,7 +221,10 @@ final class NodeSampler {
         sampleBackups(samples, node.store());
         QuotaSampler.sample(samples, node.store().statistics());
         sampleHistories(samples, node.store().historyFigures());
-        if (redisClients != null) RedisSampler.sample(samples, redisClients, node.store());
+        if (redis != null) {
+            RedisSampler.sample(samples, redis.statistics(), node.store());
+            FailingScriptSampler.sample(samples, redis.failingScripts().repeated(), scraper);
+        }
         ports.forEach((protocol, port) -> {
             samplePort(samples, protocol, port);
             sampleUsers(samples, protocol, port.users().figures(

@@ -113,6 +113,8 @@ class AlertRulesTest {
                 fires("WritesFail", WRITES.formatted("unavailable"), RISING, WRITES.formatted("ok"),
                         RISING),
                 fires("MemoryExhausted", "bellwether_memory_rejections_total", RISING),
+                fires("ScriptKeepsFailing", "bellwether_script_failing{limit=\"memory\"}", "1"),
+                fires("", "bellwether_script_failing", "0"),
                 fires("ClientsWait", "bellwether_redis_waiting_clients", "1"),
                 fires("", "bellwether_redis_waiting_clients", "50+0x2 0+0x27"),
                 fires("ImportBlocksWrites", "bellwether_importing", "1",

@@ -48,7 +48,7 @@ public final class ClusterRoutes {
     private final KeyValueStore store;
     private final NodeSecurity security;
     private Map<String, Long> memoryLimits = Map.of();
-    private Supplier<List<String>> nodeWarnings = List::of;
+    private Function<Access, List<String>> nodeWarnings = _ -> List.of();
     private Supplier<List<CheckFailure>> failedChecks = List::of;
     private Function<NodeId, @Nullable NodeIntegrity> integrity = _ -> null;
     private boolean isStopping;
@@ -80,7 +80,7 @@ public final class ClusterRoutes {
         integrity = ofNode;
     }
 
-    public void reportWarnings(Supplier<List<String>> warnings) {
+    public void reportWarnings(Function<Access, List<String>> warnings) {
         nodeWarnings = warnings;
     }
 
@@ -128,7 +128,8 @@ public final class ClusterRoutes {
                 .with("failures_tolerated", view.failuresTolerated())
                 .with("members",
                         view.members().stream().map(peer -> member(view.leader(), peer)).toList())
-                .with("rules", rules(view.rules())).with("warnings", warnings(view, isAdmin))
+                .with("rules", rules(view.rules()))
+                .with("warnings", warnings(view, exchange.store().access()))
                 .with("security", securityMode()).with("write_limit", writeLimit())
                 .withPresent("import", importSummary(isAdmin))
                 .withPresent("quotas", quotas(exchange.store().access()))
@@ -136,9 +137,10 @@ public final class ClusterRoutes {
                 .withPresent("memory", memory()).reply());
     }
 
-    private List<String> warnings(ClusterView view, boolean isAdmin) {
+    private List<String> warnings(ClusterView view, Access access) {
+        boolean isAdmin = access.isAdmin();
         var warnings = new ArrayList<>(view.warnings());
-        warnings.addAll(nodeWarnings.get());
+        warnings.addAll(nodeWarnings.apply(access));
         warnings.addAll(SettingsRoutes.warnings(store.settings()));
         long limit = store.settings().number(Setting.MAXMEMORY);
         var statistics = store.statistics();

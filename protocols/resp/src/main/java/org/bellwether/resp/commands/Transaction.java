@@ -233,6 +233,7 @@ final class Transaction implements ReplyFormat {
     /// Messages are only published if the transaction is known to be applied.
     @Override
     public String error(Outcome outcome) {
+        if (script != null) script.onFailed(outcome);
         var error = OutcomeErrors.of(outcome);
         return publishes && outcome instanceof Outcome.Unknown
                 ? error + "; nothing was published"

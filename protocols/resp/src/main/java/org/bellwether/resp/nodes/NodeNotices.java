@@ -26,7 +26,7 @@ public final class NodeNotices {
     /// The first byte of a notice; see `docs/formats.md`.
     public enum Topic {
         QUESTION(1), ANSWER(2), SUBSCRIPTIONS(3), CONFIRMATION(4), MONITORED(5), AWAITED(
-                6), APPLIED(7);
+                6), APPLIED(7), FAILED_SCRIPT(8);
 
         private final int code;
 

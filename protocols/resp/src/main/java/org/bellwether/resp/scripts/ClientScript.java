@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.fields.PopId;
@@ -20,7 +22,9 @@ import org.bellwether.resp.session.ParsedRequest;
 import org.bellwether.resp.session.PoppingScript;
 import org.bellwether.resp.session.Session;
 import org.bellwether.resp.session.WatchedKey;
+import org.bellwether.resp.statistics.FailingScripts;
 import org.bellwether.store.RedisStore;
+import org.jspecify.annotations.Nullable;
 
 /// A script on the node that its client has asked. The commands of an `EXEC` with scripts count as
 /// one script. This class encodes the [ScriptInput], and later writes the replies and does what had
@@ -43,6 +47,8 @@ public final class ClientScript implements PoppingScript {
     private boolean readsScores;
     /// The name and the first argument of each command that runs a script.
     private final List<Arguments> scriptCalls = new ArrayList<>(1);
+    /// The first of these commands, which stands for all in a warning.
+    private FailingScripts.@Nullable Use firstScript;
 
     public ClientScript(Session session, NodeScripts scripts, List<WatchedKey> watches) {
         this.session = session;
@@ -62,6 +68,7 @@ public final class ClientScript implements PoppingScript {
         if (action instanceof Action.RunsScript(EvalCommand command)) {
             calls.add(scriptCall(command, arguments));
             scriptCalls.add(arguments.head(2));
+            if (firstScript == null) firstScript = useOf(calls.getLast());
         } else if (action instanceof Action.Reads || action instanceof Action.Writes
                 || request.scans()
                 || request.publishes()) {
@@ -71,6 +78,18 @@ public final class ClientScript implements PoppingScript {
             return false;
         }
         return true;
+    }
+
+    private FailingScripts.Use useOf(ScriptInput.Call call) {
+        var arguments = call.arguments();
+        boolean hasKey = arguments.count() > EvalCommand.FIRST_KEY && !arguments.is(2, "0");
+        return new FailingScripts.Use(
+                ifShort(call.sha().isEmpty() ? arguments.bytes(1) : call.sha()), call.database(),
+                hasKey ? ifShort(arguments.bytes(EvalCommand.FIRST_KEY)) : Bytes.EMPTY);
+    }
+
+    private Bytes ifShort(Bytes name) {
+        return name.length() <= store.limits().keyBytesMax() ? name : Bytes.EMPTY;
     }
 
     private void rememberText(Bytes text) {
@@ -167,10 +186,23 @@ public final class ClientScript implements PoppingScript {
 
     /// Some libraries repeat a script for ever, and show its error nowhere.
     private void report(String error) {
-        if (error.startsWith(ScriptStoppedException.OVER_LIMIT))
-            session.server().clientPort().refusedWrites().add(error.substring("ERR ".length()));
-        else
+        if (error.startsWith(ScriptStoppedException.OVER_LIMIT)) {
+            var excess = error.substring("ERR ".length());
+            session.server().clientPort().refusedWrites().add(excess);
+            onOverLimit(excess);
+        } else {
             scripts.logStopped(error);
+        }
+    }
+
+    /// Takes an outcome of the store that has no result.
+    public void onFailed(Outcome outcome) {
+        if (outcome instanceof Outcome.Refused(Refusal.OverLimit over))
+            onOverLimit(over.toString());
+    }
+
+    private void onOverLimit(String excess) {
+        if (firstScript != null) session.server().node().failingScripts().add(firstScript, excess);
     }
 
     private static ScriptOutput decode(Result result) {

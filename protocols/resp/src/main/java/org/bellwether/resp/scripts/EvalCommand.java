@@ -101,6 +101,7 @@ record EvalCommand(NodeScripts scripts, Source source,
         /// A script that the store has stopped reports no time.
         @Override
         public String error(Outcome outcome) {
+            script.onFailed(outcome);
             if (outcome instanceof Outcome.Refused(Refusal.OverLimit over)
                     && over.unit().equals("ms")) {
                 request.session().connection().onScriptRan(request.arguments(),

@@ -27,6 +27,7 @@ import org.bellwether.resp.nodes.NodeQueries;
 import org.bellwether.resp.pubsub.ClusterSubscriptions;
 import org.bellwether.resp.pubsub.Monitors;
 import org.bellwether.resp.statistics.ClientStatistics;
+import org.bellwether.resp.statistics.FailingScripts;
 import org.bellwether.store.KeyStatistics;
 import org.bellwether.store.Messages;
 import org.bellwether.store.RedisStore;
@@ -55,6 +56,7 @@ public final class RespNode {
     private final AppliedRevisions applied;
     private final ClusterSubscriptions subscriptions;
     private final Monitors monitors;
+    private final FailingScripts failingScripts;
     private final ClientPause pause;
     /// Values that hold on this node until the cluster's value changes.
     private final Map<Setting, String> localValues = new EnumMap<>(Setting.class);
@@ -91,6 +93,8 @@ public final class RespNode {
         this.subscriptions = new ClusterSubscriptions(notices, loop, random,
                 MemoryBudget.ofProcess().remoteSubscriptionBytes());
         this.monitors = new Monitors(notices, loop);
+        this.failingScripts = new FailingScripts(clock::nanoTime);
+        failingScripts.shareThrough(notices);
         this.pause = new ClientPause(loop, this::connections);
     }
 
@@ -330,6 +334,10 @@ public final class RespNode {
 
     public Monitors monitors() {
         return monitors;
+    }
+
+    public FailingScripts failingScripts() {
+        return failingScripts;
     }
 
     public ClientPause pause() {
