@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bellwether.api.Address;
 import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.terminal.Exit;
@@ -26,10 +27,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "backup", description = {
         "Writes a consistent backup of all data to a file.",
-        "The cluster stays online. With --check, verifies an existing backup and prints a summary."})
+        "The cluster stays online. If no node can prove that it has all acknowledged writes, the file is still written, but the exit code is 1. With --check, verifies an existing backup and prints a summary."})
 public final class BackupCommand implements Runnable {
-    /// Well above the staleness of a replica that is caught up.
-    private static final long STALE_MILLIS = 2_000;
+    private static final String PATH = "/v1/backup";
+    /// The index of the last entry that a node had applied when it answered.
+    private static final String APPLIED = "KV-Applied";
 
     @Parameters(paramLabel = "FILE",
             description = "The backup file. It must not exist, except with --check.")
@@ -116,25 +118,52 @@ public final class BackupCommand implements Runnable {
     }
 
     private void receiveBackup() throws IOException {
-        var stream = nodes.client().open(Call.get("/v1/backup"));
+        var client = nodes.client();
+        var proof = readLinearizably(client);
+        var stream = open(proof == null ? client : client.preferring(proof.node()));
         try (var body = new NodeBody(stream)) {
             var progress = new ProgressBar("backup", stream.number("KV-Backup-Keys"), "keys");
             var summary = BackupFile.receive(body, file, progress::at);
             progress.done();
             System.out.println(describe(summary) + ", from " + stream.node());
-            warnIfStale(stream);
+            if (proof == null || stream.number(APPLIED) < Long.parseLong(proof.header(APPLIED)))
+                throw stale(stream);
         } catch (BackupFile.CorruptionException corrupt) {
             throw new Failure(Exit.UNAVAILABLE, "no backup: the data from " + stream.node()
                     + " is corrupt: " + corrupt.what());
         }
     }
 
-    /// A node without a quorum serves a backup too, because its data may be all that is left.
-    private static void warnIfStale(NodeClient.Stream stream) {
+    /// Returns the answer of a node that has all acknowledged writes; null if no node can prove that.
+    /// A node of release 0.7.0 sends its backup without such a proof.
+    private static @Nullable Answer readLinearizably(NodeClient client) {
+        try {
+            var answer = client.ask(Call.get("/v1/settings"));
+            return answer.status() == 200 ? answer : null;
+        } catch (Failure unanswered) {
+            // The request for the backup reports it.
+            return null;
+        }
+    }
+
+    /// Prefers a current node. The data of one without a quorum may be all that is left.
+    private static NodeClient.Stream open(NodeClient client) {
+        try {
+            return client.open(Call.get(PATH));
+        } catch (Failure refused) {
+            if (refused.exitCode() != Exit.UNAVAILABLE) throw refused;
+            try {
+                return client.open(Call.get(PATH + "?consistency=local"));
+            } catch (Failure _) {
+                throw refused;
+            }
+        }
+    }
+
+    private static Failure stale(NodeClient.Stream stream) {
         var millis = stream.headers().firstValueAsLong("KV-Staleness");
-        if (millis.isPresent() && millis.getAsLong() < STALE_MILLIS) return;
-        System.err.println("bell: warning: " + stream.node()
-                + " lags or is cut off from the leader, so the backup may lack "
+        return new Failure(Exit.NO, "the backup was written, but " + stream.node()
+                + " lags or reaches no quorum, so it may lack "
                 + (millis.isPresent()
                         ? "the writes of the last " + Math.ceilDiv(millis.getAsLong(), 1000) + " s"
                         : "recent writes")

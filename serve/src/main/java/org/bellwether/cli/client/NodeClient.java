@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -105,6 +106,13 @@ public final class NodeClient {
 
     public NodeClient only(List<Address> others) {
         return new NodeClient(others, timeout, http, hint);
+    }
+
+    /// Returns a client that asks this node before the others.
+    public NodeClient preferring(Address node) {
+        var all = new LinkedHashSet<>(List.of(node));
+        all.addAll(nodes);
+        return only(List.copyOf(all));
     }
 
     /// The answer of a node, or of another program at its address.

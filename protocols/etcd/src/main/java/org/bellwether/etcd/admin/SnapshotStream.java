@@ -3,7 +3,6 @@ package org.bellwether.etcd.admin;
 import com.google.protobuf.ByteString;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import org.bellwether.api.Outcome;
 import org.bellwether.etcd.proto.Header;
 import org.bellwether.etcd.proto.SnapshotResponse;
 import org.bellwether.etcd.rpc.Rpc;
@@ -35,10 +34,11 @@ final class SnapshotStream {
         }
     }
 
-    /// A node that cannot catch up sends what it has, which may be all that is left of its cluster.
+    /// Unlike etcd, a node without a quorum sends nothing, because `etcdctl` cannot tell its caller
+    /// that a file is stale.
     static void begin(EtcdNode node, Rpc rpc) {
         EtcdNode.requireAdmin(rpc);
-        node.store().awaitCaughtUp(node.local(), EtcdNode.TIMEOUT, rpc.<Outcome>guarded(_ -> {
+        node.whenCaughtUp(rpc, _ -> {
             var backup = rpc.store().backup();
             if (backup == null) {
                 var refusal = node.store().backupRefusal();
@@ -49,7 +49,7 @@ final class SnapshotStream {
             }
             rpc.onEnd(backup::close);
             new SnapshotStream(rpc, backup, node.header(backup.revision())).readPart();
-        }));
+        });
     }
 
     private void readPart() {

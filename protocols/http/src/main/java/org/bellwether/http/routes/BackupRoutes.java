@@ -6,14 +6,16 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
 import java.util.function.Consumer;
+import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.http.exchange.Exchange;
+import org.bellwether.http.exchange.Parameters;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
 import org.bellwether.store.Backup;
-import org.bellwether.store.StoreCopies;
+import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// Streams a backup of all data from this node, while it serves other requests.
@@ -21,19 +23,33 @@ public final class BackupRoutes {
     private static final AsciiString KEYS = AsciiString.cached("KV-Backup-Keys");
     private static final AsciiString REVISION = AsciiString.cached("KV-Backup-Revision");
 
-    private final StoreCopies store;
+    private final KeyValueStore store;
 
-    public BackupRoutes(StoreCopies store) {
+    public BackupRoutes(KeyValueStore store) {
         this.store = store;
     }
 
     public void addTo(Routes routes) {
-        routes.add(HttpMethod.GET, "/v1/backup", RouteAccess.ADMIN, this::backup);
+        routes.addWithParameters(HttpMethod.GET, "/v1/backup", RouteAccess.ADMIN, this::backup);
     }
 
-    /// A node that is not [ready][NodeView#notReady] also serves this route. If the majority is
-    /// lost, its data may be all that is left to save.
+    /// Like any read, a backup is linearizable unless the client accepts less. It must do so if the
+    /// majority is lost, and this node's data is all that is left to save.
     private void backup(Exchange exchange) {
+        var options = new Parameters(exchange).remainingListOptions(exchange, store.limits());
+        if (store.backupRefusal() != null) {
+            send(exchange);
+            return;
+        }
+        store.awaitCaughtUp(options.consistency(), options.timeout(), outcome -> {
+            if (outcome instanceof Outcome.Applied)
+                send(exchange);
+            else
+                exchange.answer(ProblemResponse.of(outcome));
+        });
+    }
+
+    private void send(Exchange exchange) {
         var backup = exchange.store().backup();
         if (backup == null) {
             var refusal = store.backupRefusal();

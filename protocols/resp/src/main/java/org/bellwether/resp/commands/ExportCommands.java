@@ -107,14 +107,15 @@ final class ExportCommands {
         return format;
     }
 
-    /// The file has all writes that were acknowledged before the request.
+    /// The file has all writes that were acknowledged before the request, whatever consistency the
+    /// connection's reads have.
     private void sync(RespRequest request, boolean isPartial) {
         var session = request.session();
         var exports = session.server().node().exports();
         if (exports == null) throw new CommandError("ERR this node exports no data");
         if (session.replica().export != null) throw new CommandError("ERR the export has begun");
         var stream = isPartial ? request.arguments().text(1) : "";
-        request.answerWhenCaughtUp(out -> {
+        request.answerWhenCurrent(out -> {
             var harm = isPartial ? harmOfFollowing(session, stream) : null;
             if (harm != null) {
                 // After most other errors, Redis would send `SYNC`.

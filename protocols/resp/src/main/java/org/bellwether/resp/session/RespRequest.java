@@ -5,10 +5,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.config.RespBounds;
@@ -51,6 +53,14 @@ public interface RespRequest extends Consumer<Outcome> {
 
     /// Replies when this node is as up to date as a read of this connection would be.
     void answerWhenCaughtUp(Reply reply);
+
+    /// Replies when this node has all writes that were acknowledged before the request.
+    default void answerWhenCurrent(Reply reply) {
+        session().server().store().awaitCaughtUp(Consistency.LINEARIZABLE, TIMEOUT,
+                caller(outcome -> answer(outcome instanceof Outcome.Applied
+                        ? reply
+                        : out -> out.error(OutcomeErrors.of(outcome)))));
+    }
 
     /// Answers a command that has changed scripts, users or settings by itself.
     void answerChange(Outcome ofStore, Reply success);
