@@ -25,6 +25,8 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
         try (var _ = start(1 << 30); var client = connect()) {
             assertSays("bell backups schedule",
                     assertThrows(JedisDataException.class, client::bgsave).toString());
+            assertEquals(0, client.lastsave());
+            assertSays("rdb_last_save_time:0\r", client.info("persistence"));
             var restores = new Restores(dir, schedule("--keep 1d").toString());
             client.hset("user", "name", "Ada");
             var before = Restores.now();

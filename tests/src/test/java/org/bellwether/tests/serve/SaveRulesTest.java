@@ -87,6 +87,18 @@ class SaveRulesTest extends SaveFixture {
     }
 
     @Test
+    void infoShowsASaveByRule() {
+        try (var node = start("1 1"); var client = connect(node)) {
+            client.setrange("large", 8 << 20, "x");
+            Await.eagerly("a running save", () -> client.incr("changes") > 0
+                    && client.info("persistence").contains("rdb_bgsave_in_progress:1"));
+            awaitSaved(client);
+            Await.until("its end",
+                    () -> client.info("persistence").contains("rdb_bgsave_in_progress:0"));
+        }
+    }
+
+    @Test
     void aSaveByRuleMakesUpForAFailedRequest() throws IOException {
         try (var node = start("1 1"); var client = connect(node)) {
             awaitSaved(client);

@@ -276,9 +276,10 @@ final class InfoCommand {
         // A copy does not follow the schedule of its original, so its saves do not depend on it.
         if (saves != null && backups != null && !backups.isActiveIn(server.store().cluster().id()))
             backups = null;
-        boolean isSaving = (saves != null && saves.isInProgress())
-                || (backups != null && backups.isInProgress());
         var writer = server.node().dumpWriter();
+        boolean isSaving = (saves != null && saves.isInProgress())
+                || (writer != null && writer.isSaving())
+                || (backups != null && backups.isInProgress());
         boolean hasFailed = (saves != null && saves.hasFailed())
                 || (writer != null && writer.breaksRules())
                 || (backups != null && backups.health(server.store()).isFailure());

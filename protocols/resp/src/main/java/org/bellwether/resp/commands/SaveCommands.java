@@ -6,7 +6,6 @@ import static org.bellwether.redis.command.CommandFlag.LOADING;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
 import static org.bellwether.redis.command.CommandFlag.STALE;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -69,14 +68,12 @@ final class SaveCommands {
                 : lastSaveSeconds(((Session) context).server()));
     }
 
-    /// Without a file or a schedule it is now, because every write is saved.
+    /// Without a file or a schedule it is 0, so that an alert on missing backups fires.
     static long lastSaveSeconds(@Nullable RespPortState port) {
         var saves = port == null ? null : port.node().saves();
         if (saves != null) return saves.lastSaveSeconds();
         var note = port == null ? null : BackupNote.of(port.store().settings());
-        return note == null
-                ? Instant.now().getEpochSecond()
-                : note.number(BackupNote.Field.CHECKED) / 1000;
+        return note == null ? 0 : note.number(BackupNote.Field.CHECKED) / 1000;
     }
 
     private static void bgsave(RespRequest request) {

@@ -70,6 +70,11 @@ public final class DumpWriter {
         return rules == null ? CompletableFuture.completedFuture(null) : rules.atStop();
     }
 
+    /// Whether this node is writing its file, on request or by a rule.
+    public boolean isSaving() {
+        return !runs.isIdle();
+    }
+
     /// Whether the file is older than the `save` rules allow.
     public boolean breaksRules() {
         return rules != null && rules.hasFailed();
