@@ -70,7 +70,8 @@ public record ImportedRange(KeySelection source, KeySelection target, boolean ad
         return addsMissing ? isTemporary(database, key) : allows(database, key);
     }
 
-    private boolean isTemporary(int database, Bytes key) {
+    /// Whether the import builds its values under this key.
+    public boolean isTemporary(int database, Bytes key) {
         return target.reaches(database) && key.equals(TEMPORARY_KEY);
     }
 }

@@ -358,13 +358,14 @@ public final class OpenEntry {
         return hasChanged() ? keyspace.quotas().ofWrite() : Collections.emptyMap();
     }
 
-    /// Returns the size of some keys with the writes so far.
+    /// Returns the size of some keys with the writes so far, as their quota counts it.
     ///
     /// @param sizeBefore returns it without this entry, for the spaces in a catalog
     public long sizeOf(KeySelection keys, ToLongFunction<Catalog> sizeBefore) {
         var catalog = keyspace.catalog();
         return (keyspace.isCleared() ? 0 : sizeBefore.applyAsLong(catalog))
-                + keyspace.quotas().growth().of(keys, catalog);
+                + keyspace.quotas().growth().of(keys, catalog)
+                - keyspace.quotas().temporaryBytes(keys);
     }
 
     /// Returns what the last write has taken from queues, or has returned to them.

@@ -10,6 +10,8 @@ import org.bellwether.api.Versioned;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.storage.RowReader;
+import org.bellwether.store.ImportedRange;
+import org.bellwether.store.KeySelection;
 import org.bellwether.store.Quota;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,22 @@ public final class QuotaMeter {
         return ofWrite == null ? Collections.emptyMap() : ofWrite;
     }
 
+    /// Returns the size of the values that an import is building among these keys. Each may be the second
+    /// copy of a key, so it counts for a limit only when it gets that key's name.
+    public long temporaryBytes(KeySelection keys) {
+        var catalog = rows.catalog();
+        var range = catalog.importedRange();
+        if (range == null) return 0;
+        var key = ImportedRange.TEMPORARY_KEY;
+        long bytes = 0;
+        for (int database : keys.databases()) {
+            if (keys.contains(database, key) && range.isTemporary(database, key))
+                bytes += PrefixSizes.bytesOf(key, rows.get(catalog.rowKey(database, key)),
+                        storedBlocks);
+        }
+        return bytes;
+    }
+
     /// Called when a row has changed.
     void onChange(Bytes rowKey, @Nullable Versioned before, @Nullable Versioned after) {
         var catalog = rows.catalog();
@@ -66,10 +84,12 @@ public final class QuotaMeter {
                 ? 0
                 : PrefixSizes.bytesOf(key, after, storedBlocks)
                         - PrefixSizes.bytesOf(key, before, storedBlocks);
+        var range = catalog.importedRange();
+        boolean counts = range == null || !range.isTemporary(database, key);
         for (; index >= 0; index = quotas.parent(index)) {
             growth.add(quotas.prefix(index), catalog.space(database), bytes);
             var limit = ofWrite == null ? null : quotas.limitOf(quotas.prefix(index), database);
-            if (ofWrite != null && limit != null) ofWrite.merge(limit, bytes, Long::sum);
+            if (ofWrite != null && limit != null && counts) ofWrite.merge(limit, bytes, Long::sum);
         }
     }
 
