@@ -12,10 +12,10 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.ProgressBar;
-import org.bellwether.disk.Directories;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.offline.RangeExtract;
 import org.bellwether.server.offline.RestoreSource;
+import org.bellwether.server.offline.ScratchDirectory;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -45,7 +45,7 @@ public final class RangeRestore {
     public void restore(RestoreSource source, long rows) throws StartException {
         var range = Objects.requireNonNull(target.range(flushes));
         var ports = cluster.find();
-        try (var scratch = new ScratchDirectory(spool)) {
+        try (var scratch = new ScratchDirectory(spool, "bellwether-restore-")) {
             var options = new ImportOptions(ports, List.of(), flushes, false, scratch.path(),
                     range);
             ImportOutput.run(_ -> FileImport.requireRoom(options));
@@ -66,37 +66,14 @@ public final class RangeRestore {
                         .formatted(found.returnedPops()));
             }
             try (var data = SavedData.ofRestore(found.file(), found.lastEntry().index())) {
+                // The file is open, and without a name not even a killed process leaves its keys.
+                Files.delete(found.file());
                 ImportOutput.run(output -> FileImport.load(data, false, false, options, output));
             }
         } catch (IOException failed) {
             throw new Failure(Exit.UNAVAILABLE,
                     "cannot use " + spool + ": " + FailureReason.of(failed)
                             + "; --spool names another directory");
-        }
-    }
-
-    /// Holds the decrypted data of all applications, so only its owner can read it, and an interruption
-    /// deletes it too.
-    private static final class ScratchDirectory implements AutoCloseable {
-        private final Path path;
-
-        ScratchDirectory(Path parent) throws IOException {
-            path = Files.createTempDirectory(parent, "bellwether-restore-");
-            Runtime.getRuntime().addShutdownHook(new Thread(this::close));
-        }
-
-        Path path() {
-            return path;
-        }
-
-        @Override
-        public synchronized void close() {
-            try {
-                Directories.delete(path);
-            } catch (IOException left) {
-                System.err.println(
-                        "bell: warning: cannot delete " + path + ": " + FailureReason.of(left));
-            }
         }
     }
 }

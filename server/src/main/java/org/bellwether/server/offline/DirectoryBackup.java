@@ -29,7 +29,7 @@ public final class DirectoryBackup {
             throw DirectoryCheck.noNodeIn(dir);
         }
         try (var part = AtomicFile.createOutput(file);
-                var scratch = new ScratchDirectory(file);
+                var scratch = ScratchDirectory.beside(file);
                 var node = StoppedNode.openToRead(dir, scratch.path())) {
             node.apply(node.committedThrough());
             long leftOut = node.recovered.last().index() - node.storage().appliedIndex();

@@ -103,7 +103,7 @@ public final class PartialBackup {
         var check = hasLog ? DirectoryCheck.run(dir) : null;
         var findings = check == null ? List.of("log/: it is missing") : check.findings();
         try (var part = AtomicFile.createOutput(file);
-                var scratch = new ScratchDirectory(file);
+                var scratch = ScratchDirectory.beside(file);
                 var logDirectory = DataDirectory.open(hasLog ? dir : scratch.path())) {
             findings.forEach(report::corruption);
             var backup = new PartialBackup(dir, logDirectory, report);
