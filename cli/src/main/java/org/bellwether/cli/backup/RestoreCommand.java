@@ -103,7 +103,7 @@ public final class RestoreCommand implements Runnable {
     public void run() {
         requireOneTarget();
         new Listeners().add("--http", http).add("--peer", peer);
-        if (archive.isGiven() == (file != null))
+        if (archive.isGivenInsteadOfFile() == (file != null))
             throw new Failure(Exit.USAGE, "name either a backup FILE, or --from LOCATION");
         if (withoutUsers && caKeyFile != null)
             throw new Failure(Exit.USAGE, "pass either --without-users or --ca-key-file");
@@ -151,7 +151,9 @@ public final class RestoreCommand implements Runnable {
     private void restoreFile(Path backup) {
         BackupCommand.requireFile(backup);
         try {
-            restore(new RestoreSource.OfFile(backup), BackupFile.countRows(backup));
+            var metadata = BackupFile.metadataOf(backup);
+            archive.requireEntry(backup, metadata.appliedIndex());
+            restore(new RestoreSource.OfFile(backup), metadata.keys());
         } catch (IOException unreadable) {
             throw new Failure(Exit.USAGE,
                     "cannot restore " + backup + ": " + FailureReason.of(unreadable));

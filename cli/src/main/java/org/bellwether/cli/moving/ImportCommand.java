@@ -262,6 +262,7 @@ public final class ImportCommand implements Runnable {
                                     + (state.source().startsWith(SavedData.RESTORE)
                                             ? " with --at-entry " + state.source()
                                                     .substring(SavedData.RESTORE.length())
+                                                    + ", and without --at"
                                             : ""));
                 }
                 if (!state.staged().isEmpty())

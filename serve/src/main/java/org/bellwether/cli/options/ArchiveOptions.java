@@ -39,7 +39,7 @@ public final class ArchiveOptions {
     private @Nullable String at;
 
     @Option(names = "--at-entry", paramLabel = "INDEX",
-            description = "With --from, instead of --at: the last log entry to restore. A restore lists the choices if a wrong clock has made its time ambiguous.")
+            description = "Instead of --at: the last log entry to restore. A backup file must end with it. A restore lists the choices if a wrong clock has made its time ambiguous.")
     private @Nullable Long atEntry;
 
     @Option(names = "--cluster", paramLabel = "ID",
@@ -58,11 +58,26 @@ public final class ArchiveOptions {
     ///
     /// @throws Failure if other options lack it
     public boolean isGiven() {
-        if (from == null && (at != null || atEntry != null || cluster != null || keyFile != null))
-            throw new Failure(Exit.USAGE, "--at, --at-entry, --cluster and --key-file need --from");
+        if (from == null && atEntry != null)
+            throw new Failure(Exit.USAGE, "--at-entry needs --from");
+        return isGivenInsteadOfFile();
+    }
+
+    /// Like [#isGiven], for a command that may get a backup file. It must call [#requireEntry] for that.
+    public boolean isGivenInsteadOfFile() {
+        if (from == null && (at != null || cluster != null || keyFile != null))
+            throw new Failure(Exit.USAGE, "--at, --cluster and --key-file need --from");
         if (at != null && atEntry != null)
             throw new Failure(Exit.USAGE, "pass either --at or --at-entry");
         return from != null;
+    }
+
+    /// @throws Failure if `--at-entry` names another entry than the last of a backup file
+    public void requireEntry(Path file, long lastIndex) {
+        if (atEntry != null && atEntry != lastIndex) {
+            throw new Failure(Exit.USAGE,
+                    file + " ends with entry " + lastIndex + ", but --at-entry is " + atEntry);
+        }
     }
 
     public boolean holdsExpiry() {

@@ -133,12 +133,12 @@ public final class BackupFile {
         return readRows(file, (_, _) -> {});
     }
 
-    /// Returns the number of rows from the head of a backup. A large collection has many.
+    /// Reads the head of a backup. Its `keys` are rows, of which a large collection has many.
     ///
     /// @throws IOException if the file cannot be read, or is not a backup
-    public static long countRows(Path file) throws IOException {
+    public static CommitMetadata metadataOf(Path file) throws IOException {
         try {
-            return head(file).metadata().keys();
+            return head(file).metadata();
         } catch (StorageException corrupt) {
             throw new IOException("not a backup: " + corrupt.getMessage(), corrupt);
         }
