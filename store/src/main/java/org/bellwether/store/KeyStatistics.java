@@ -14,6 +14,9 @@ public interface KeyStatistics {
     /// @param expiring for each database, the number of keys with an expiry time
     record Usage(long bytes, List<Long> keys, List<Long> expiring) {}
 
+    /// @param dataBytes the size of the tables' files, and of the rows that will be written to them
+    record Disk(long freeBytes, long dataBytes) {}
+
     /// @param type  as Redis's `TYPE` names it
     /// @param bytes an estimate for a large collection
     record KeySize(int database, Bytes key, String type, long bytes) {}
@@ -40,6 +43,9 @@ public interface KeyStatistics {
     /// background; from then on each write updates the figures.
     @Nullable
     Usage usage();
+
+    /// Asks the file system, so it is for rare requests.
+    Disk disk();
 
     /// Returns the figures for each quota.
     List<QuotaUse> quotas();

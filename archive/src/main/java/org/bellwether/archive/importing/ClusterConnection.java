@@ -3,6 +3,7 @@ package org.bellwether.archive.importing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +14,7 @@ import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.archive.resp.ServerError;
+import org.bellwether.store.KeyStatistics.Disk;
 import org.jspecify.annotations.Nullable;
 
 /// A connection to any node of the cluster, which goes on with another node when that one fails. Used by
@@ -103,6 +105,21 @@ public final class ClusterConnection implements AutoCloseable {
             node.call("IMPORT", "STATE");
             return keyCounts(node);
         });
+    }
+
+    /// Returns the disks of those nodes that answer. Release 0.7.0 does not.
+    List<Disk> disks() {
+        var disks = new ArrayList<Disk>();
+        for (var each : nodes) {
+            try (var other = RespSocket.open(each)) {
+                var figures = RespSocket.list(other.call("IMPORT", "SPACE"), 2);
+                disks.add(new Disk(RespSocket.number(figures.get(0)),
+                        RespSocket.number(figures.get(1))));
+            } catch (IOException unknown) {
+                // The import needs only a majority.
+            }
+        }
+        return disks;
     }
 
     /// Changes the note from one text to another, and performs the commands, exactly once.

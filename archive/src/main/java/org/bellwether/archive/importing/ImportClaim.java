@@ -46,6 +46,11 @@ public final class ImportClaim implements AutoCloseable {
         return state;
     }
 
+    /// Called before the keys of a snapshot are added to its needs.
+    public void prepare(SnapshotNeeds needs) {
+        needs.measureQuotasOf(cluster);
+    }
+
     public boolean isTaken() {
         return isTaken;
     }
@@ -112,6 +117,22 @@ public final class ImportClaim implements AutoCloseable {
             read();
         } while (!take(next, flushes(), writer));
         deletePrefix(writer);
+    }
+
+    /// Takes the claim if an unfinished import has emptied the range for the same data. Its keys stay
+    /// until they are replaced, so another failure leaves no fewer of them.
+    ///
+    /// @return false if there is no such import
+    /// @throws ImportException if the cluster lacks what the next keys need
+    public boolean takeToReload(ImportState emptied, SnapshotNeeds needs, ImportWriter writer) {
+        do {
+            var found = read();
+            if (found == null || !found.positions().equals(emptied.positions())
+                    || !found.excluded().equals(emptied.excluded()))
+                return false;
+            requireRoomInRange(needs);
+        } while (!take(emptied, List.of(), writer));
+        return true;
     }
 
     /// A range that is half loaded could fill the cluster for other applications.

@@ -218,6 +218,15 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
                 : "an incomplete copy, which lacks keys or parts of them";
     }
 
+    /// Returns the state of a file's import whose range has no old keys any more. Its deletes count as
+    /// one command.
+    public ImportState emptied() {
+        var next = new TreeMap<>(positions);
+        next.replaceAll(
+                (_, at) -> new StreamPosition(at.id, at.offset, at.database, 1, at.history));
+        return withPositions(next);
+    }
+
     public ImportState completed() {
         return new ImportState(source, excluded, batch, true, positions, staged, range);
     }

@@ -1,5 +1,6 @@
 package org.bellwether.archive.importing;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -28,17 +29,22 @@ public final class ImportWriter {
     private static final long QUEUED_BYTES_MAX = 8 << 20;
     private static final int UNIT_BYTES = 100;
     private static final long IDLE_MILLIS = 1_000;
+    /// Deleted keys and old entries of the log leave the disk only after a compaction.
+    private static final Duration SPACE_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration SPACE_RETRY = Duration.ofSeconds(1);
 
     private final ClusterConnection cluster;
     private final ImportTasks tasks;
     private final RefusalAdvice advice;
+    private final ImportReporter reporter;
     /// What the cluster has committed.
     private volatile ImportState state = ImportState.parse("");
-    /// These four belong to the thread that sends.
+    /// These five belong to the thread that sends.
     private final Deque<Batch> sent = new ArrayDeque<>();
     private String claim = "";
     private long attempts;
     private boolean hasEnded;
+    private boolean hasWaited;
     private final Deque<Unit> queue = new ArrayDeque<>();
     private long queuedBytes;
     private long added;
@@ -96,10 +102,12 @@ public final class ImportWriter {
     /// @param next the state that the cluster has after it
     private record Batch(List<Unit> units, long bytes, ImportState next, NotedWrite write) {}
 
-    public ImportWriter(ClusterConnection cluster, ImportTasks tasks, RefusalAdvice advice) {
+    public ImportWriter(ClusterConnection cluster, ImportTasks tasks, RefusalAdvice advice,
+            ImportReporter reporter) {
         this.cluster = cluster;
         this.tasks = tasks;
         this.advice = advice;
+        this.reporter = reporter;
     }
 
     /// @param first the state that the cluster has
@@ -246,7 +254,8 @@ public final class ImportWriter {
     }
 
     /// A refused batch is divided, until its parts fit into a write or one command is to blame.
-    private void settle(Batch batch, @Nullable String refusal) {
+    private void settle(Batch batch, @Nullable String firstRefusal) {
+        var refusal = awaitSpace(batch, firstRefusal);
         if (refusal == null) {
             onCommitted(batch);
             return;
@@ -255,6 +264,23 @@ public final class ImportWriter {
         if (parts.isEmpty()) throw failure(batch.units.getFirst(), refusal);
         write(parts.subList(0, parts.size() / 2));
         write(parts.subList(parts.size() / 2, parts.size()));
+    }
+
+    /// Repeats a batch while the nodes are full.
+    ///
+    /// @return its last refusal; null if it was applied
+    private @Nullable String awaitSpace(Batch batch, @Nullable String firstRefusal) {
+        long sinceNanos = System.nanoTime();
+        var refusal = firstRefusal;
+        while (refusal != null && RefusalAdvice.isOfFullNodes(refusal)) {
+            if (System.nanoTime() - sinceNanos > SPACE_TIMEOUT.toNanos())
+                throw failure(batch.units.getFirst(), refusal);
+            if (!hasWaited) reporter.say("the nodes are full; waiting for space");
+            hasWaited = true;
+            tasks.sleep(SPACE_RETRY);
+            refusal = cluster.apply(batch.write, List.of());
+        }
+        return refusal;
     }
 
     private void onCommitted(Batch batch) {

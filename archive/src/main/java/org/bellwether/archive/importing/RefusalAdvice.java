@@ -11,6 +11,11 @@ public enum RefusalAdvice {
             + " file or a running server needs no room for both. Or add --flush-first, which deletes"
             + " the old keys even if a command of the AOF then fails";
 
+    /// Whether the nodes refuse all growth, which no smaller write and no other limit would change.
+    static boolean isOfFullNodes(String refusal) {
+        return refusal.startsWith("OOM the leader") && !refusal.contains("so large a write");
+    }
+
     /// Returns the failure for a refused command, with advice.
     ///
     /// @param isStaged whether the command belongs to a `StagedCopy`

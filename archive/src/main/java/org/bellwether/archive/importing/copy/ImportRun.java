@@ -38,7 +38,7 @@ public final class ImportRun implements AutoCloseable {
         this.options = options;
         this.reporter = reporter;
         this.rules = new KeyRules(options.excluded(), options.range());
-        this.writer = new ImportWriter(connect(), tasks, advice);
+        this.writer = new ImportWriter(connect(), tasks, advice, reporter);
     }
 
     /// Returns a connection that waits for the cluster for as long as the import runs.

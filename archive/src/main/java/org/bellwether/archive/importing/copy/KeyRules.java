@@ -136,6 +136,7 @@ public final class KeyRules {
             private boolean isExcluded;
             // Only in a range do keys expire during the import.
             private boolean isExpired;
+            private long valueBytes;
             private @Nullable String why;
 
             @Override
@@ -146,6 +147,7 @@ public final class KeyRules {
                 isExpired = range != null && key.expiresMillis() < System.currentTimeMillis();
                 why = whyUnfit(inCluster(key));
                 var parts = isExcluded || why != null ? null : next.onKey(inCluster(key));
+                valueBytes = 0;
                 long[] count = {0};
                 return part -> {
                     if (parts == null || why != null) return;
@@ -156,7 +158,7 @@ public final class KeyRules {
                     long bytes = bytesOf(part);
                     why = Objects.toString(Limits.checkString(bytes), null);
                     if (why != null) return;
-                    if (!isExpired) needs.addPart(part, bytes);
+                    if (!isExpired) valueBytes += needs.addPart(part, bytes);
                     parts.accept(part);
                 };
             }
@@ -168,7 +170,7 @@ public final class KeyRules {
                 if (isExcluded) {
                     (isForeign ? foreignKeys : excludedKeys).increment();
                 } else if (reason == null) {
-                    if (!isExpired) needs.addKey(key.name());
+                    if (!isExpired) needs.addKey(inCluster(key), valueBytes);
                     next.onKeyEnd(inCluster(key), null);
                 } else {
                     unfit.accept(doesNotFit(key, reason));

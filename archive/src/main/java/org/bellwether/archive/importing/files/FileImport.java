@@ -70,6 +70,7 @@ public final class FileImport {
         if (!Files.isWritable(run.options.spool()))
             run.reporter.say("warning: cannot write to " + run.options.spool()
                     + ", so the import is slower; --spool names another directory");
+        claim.prepare(check.needs());
         var checked = check.require(data, acceptsPart);
         var range = run.options.range();
         if (range != null && check.keys() == 0) throw ImportException.noKeys(data.name, range);
@@ -84,6 +85,11 @@ public final class FileImport {
             begin(loading);
             write(checked, run::write);
         }
+        end(clock);
+    }
+
+    private void end(CopyProgress clock) {
+        var range = run.options.range();
         long keys = run.keyCounts().values().stream().mapToLong(Long::longValue).sum();
         run.writer.end();
         run.reporter.say(range == null
@@ -132,18 +138,21 @@ public final class FileImport {
 
     /// Without `--flush`, only the same data may replace what an interrupted import has loaded.
     private void begin(ImportState loading) {
+        var emptied = loading.emptied();
+        if (claim.takeToReload(emptied, check.needs(), run.writer)) return;
         if (run.options.flushes()) {
             claim.takeAndFlush(loading, check.needs(), run.writer);
-            return;
+        } else {
+            claim.requireRoomInRange(check.needs());
+            claim.takeAndKeep(data.name, found -> {
+                if (found.positions().isEmpty()
+                        ? !found.source().equals(data.name)
+                        : !found.emptied().positions().equals(emptied.positions()))
+                    throw ImportException.otherImport();
+            }, run.writer);
+            claim.restart(loading, run.writer);
         }
-        claim.requireRoomInRange(check.needs());
-        claim.takeAndKeep(data.name, found -> {
-            if (found.positions().isEmpty()
-                    ? !found.source().equals(data.name)
-                    : !found.positions().equals(loading.positions()))
-                throw ImportException.otherImport();
-        }, run.writer);
-        claim.restart(loading, run.writer);
+        if (run.options.range() != null) run.writer.change(emptied, List.of());
     }
 
     /// Returns the writes for a command of an AOF that has passed the check.

@@ -127,6 +127,7 @@ public final class LiveImport implements AutoCloseable {
     }
 
     private List<ShardFeed> copy() {
+        claim.prepare(run.rules.needs);
         var copy = new FullCopy(run, source);
         ImportState loading;
         if (flushes) {

@@ -8,15 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
-import org.bellwether.api.Outcome;
 import org.bellwether.api.Settings;
 import org.bellwether.redis.ImportedSteps;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.permissions.AccessRequirement;
@@ -42,6 +39,9 @@ final class ImportCommands {
                         .since(SINCE, "Performs commands and records the position, as one write."),
                 row("ranges", 2).immediate(ImportCommands::ranges)
                         .since(SINCE, "Confirms that the cluster can import a range of keys."),
+                row("space", 2).immediate(ImportCommands::space)
+                        .since(SINCE,
+                                "Returns the free bytes on this node's disk, and those of its data."),
                 row("state", 2).exclusive(ImportCommands::state)
                         .since(SINCE, "Returns the position of an unfinished import.")))
                 .since(SINCE, "Commands for `bell import`."));
@@ -60,13 +60,17 @@ final class ImportCommands {
 
     private static void state(RespRequest request) {
         var store = request.session().server().store();
-        store.awaitCaughtUp(Consistency.LINEARIZABLE, RespRequest.TIMEOUT,
-                request.caller(outcome -> {
-                    var note = store.settings().note(Settings.IMPORT);
-                    request.answer(outcome instanceof Outcome.Applied
-                            ? out -> out.bulkString(Bytes.utf8(note))
-                            : out -> out.error(OutcomeErrors.of(outcome)));
-                }));
+        request.answerWhenCurrent(
+                out -> out.bulkString(Bytes.utf8(store.settings().note(Settings.IMPORT))));
+    }
+
+    private static void space(Session session, Arguments arguments, ReplyWriter out) {
+        var statistics = session.server().store().statistics();
+        if (statistics == null) throw new CommandError("ERR this node has no data yet");
+        var disk = statistics.disk();
+        out.array(2);
+        out.integer(disk.freeBytes());
+        out.integer(disk.dataBytes());
     }
 
     /// `IMPORT APPLY expected new [database count word…]…`

@@ -18,8 +18,10 @@ import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.views.KeyWalk;
 import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.background.TableReader;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.storage.SnapshotStorage;
 import org.bellwether.store.KeyStatistics;
 import org.bellwether.store.KeyStatistics.QuotaUse;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,7 @@ public final class NodeStatistics implements KeyStatistics, TableReader {
     private static final Comparator<KeySize> BY_SIZE = Comparator.comparingLong(KeySize::bytes);
 
     private final Machine machine;
+    private final SnapshotStorage storage;
     private final NodeContext context;
     private final RowCensus census;
     private final Supplier<KeyView> views;
@@ -41,10 +44,11 @@ public final class NodeStatistics implements KeyStatistics, TableReader {
     private final Loop loop;
     private final List<Search> searches = new ArrayList<>();
 
-    public NodeStatistics(Machine machine, NodeContext context, RowCensus census,
+    public NodeStatistics(LocalState state, NodeContext context, RowCensus census,
             Supplier<KeyView> views,
             BackgroundThread background, Loop loop) {
-        this.machine = machine;
+        this.machine = state.machine();
+        this.storage = state.storage();
         this.context = context;
         this.census = census;
         this.views = views;
@@ -65,6 +69,12 @@ public final class NodeStatistics implements KeyStatistics, TableReader {
                 .mapToObj(machine::keysIn).toList(),
                 IntStream.range(0, Limits.DATABASES)
                         .mapToObj(database -> totals.expiring(catalog.space(database))).toList());
+    }
+
+    @Override
+    public Disk disk() {
+        var space = storage.space();
+        return new Disk(space.freeBytes(), space.copyBytes());
     }
 
     @Override

@@ -129,7 +129,7 @@ public final class StateMaintenance {
                 machine.rangeIndex(), this::keyView, background, loop, context.memory()));
         this.flushedKeys = new FlushedKeys(this::keyView, state.storage(), urgent, loop);
         this.eviction = new Eviction(state, settings, context, census, flushedKeys, urgent, loop);
-        this.statistics = new NodeStatistics(machine, context, census, this::keyView, background,
+        this.statistics = new NodeStatistics(state, context, census, this::keyView, background,
                 loop);
         var flusher = new TableFlusher(storage, background, loop, context);
         this.fetch = new SnapshotFetch(storage, loop, background, flusher, context,
