@@ -120,6 +120,12 @@ public enum LibraryQueue {
                 : CELERY;
     }
 
+    /// Whether a library's queue or schedule has such a name.
+    public static boolean isNamed(Bytes key) {
+        var text = textOf(key);
+        return ALL.stream().anyMatch(queue -> queue.name.matches(text));
+    }
+
     /// Whether a library's scheduler would poll this key.
     public static boolean isSchedule(Bytes key) {
         var text = textOf(key);

@@ -1,6 +1,7 @@
 package org.bellwether.resp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,11 +10,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
 import org.bellwether.api.Bytes;
+import org.bellwether.archive.importing.ImportClaim;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportOptions;
 import org.bellwether.archive.importing.ImportReporter;
 import org.bellwether.archive.importing.ImportState;
+import org.bellwether.archive.importing.RefusalAdvice;
+import org.bellwether.archive.importing.commands.KeyCommandMaker;
+import org.bellwether.archive.importing.copy.ImportRun;
+import org.bellwether.archive.importing.copy.MissingKeys;
 import org.bellwether.archive.importing.files.FileImport;
 import org.bellwether.archive.importing.files.SavedData;
 import org.bellwether.archive.importing.live.LiveImport;
@@ -24,6 +31,8 @@ import org.bellwether.archive.resp.KeyCounter;
 import org.bellwether.archive.resp.RedisUrl;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.archive.resp.SnapshotRequest;
+import org.bellwether.redis.dump.RdbFileReader.RdbKey;
+import org.bellwether.redis.dump.ValuePart;
 import org.bellwether.store.ImportedRange;
 import org.bellwether.store.KeySelection;
 import org.bellwether.testing.Await;
@@ -154,10 +163,69 @@ class RangeImportTest extends NodeFixture {
         assertEquals("v", client.say("GET app[1]:old"));
     }
 
+    @Test
+    void aQuotaAlsoCountsTheKeysThatStay_andMayCoverOnlyAPartOfTheRange() throws Exception {
+        source.say("SETRANGE app[1]:large 60000 x");
+        client.sayAll("SET app[1]:old v; SETRANGE other 60000 x");
+        client.call("CONFIG", "SET", "quota-databases", "0=100000");
+        assertRefused("No key was deleted", () -> importFile(OF_APP, true));
+        client.call("CONFIG", "SET", "quota-databases", "", "quota-prefixes", "app[1]:l=50000");
+        assertRefused("No key was deleted", () -> importFile(OF_APP, true));
+        assertEquals("v", client.say("GET app[1]:old"));
+    }
+
+    private void pushKilobytes(int count) throws IOException {
+        source.eval("for i = 1, " + count
+                + " do redis.call('RPUSH', 'app[1]:list', string.rep('x', 1000)) end");
+    }
+
+    @Test
+    void aFollowedKeyNeedsItsSpaceInTheQuotaOnlyOnce() throws Exception {
+        var moved = new ImportedRange(new KeySelection(Bytes.EMPTY, 0),
+                new KeySelection(Bytes.EMPTY, 3), false);
+        pushKilobytes(2_000);
+        client.sayAll("CONFIG SET quota-databases 3=3000000; SELECT 3");
+        try (var live = new LiveImport(server(), options(moved, false), reporter)) {
+            pushKilobytes(1);
+            live.finish(false);
+        }
+        assertEquals(2_003L, client.say("LLEN app[1]:list"));
+        assertRefused("the quota of", () -> {
+            try (var live = new LiveImport(server(), options(moved, true), reporter)) {
+                pushKilobytes(1_500);
+                live.finish(false);
+            }
+        });
+        assertEquals(2_003L, client.say("LLEN app[1]:list"));
+    }
+
+    @Test
+    void aQueueThatAClientCreatesAfterItsLookupIsNamedToo() throws Exception {
+        try (var claim = new ImportClaim(options(MISSING, false));
+                var run = new ImportRun(options(MISSING, false), reporter, RefusalAdvice.FOR_FILE);
+                var missing = new MissingKeys(run)) {
+            claim.takeAndKeep("file", _ -> {}, run.writer);
+            var maker = new KeyCommandMaker(missing, new LongAdder(), KeyCommandMaker.Target.KEPT);
+            var key = new RdbKey(0, Bytes.utf8("app[1]:jobs"), RdbKey.NEVER);
+            maker.onKey(key).accept(new ValuePart.ListItem(new byte[1]));
+            missing.flush();
+            client.say("RPUSH app[1]:jobs newer");
+            maker.onKeyEnd(key, null);
+            missing.flush();
+            missing.report();
+        }
+        assertEquals(List.of("newer"), client.say("LRANGE app[1]:jobs 0 -1"));
+        assertEquals("skipped 1 keys that exist", said.getFirst());
+        assertTrue(said.getLast().contains("app[1]:jobs"), said::toString);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void missingKeysAreAdded_andExistingOnesStay(boolean isFile) throws Exception {
         client.sayAll("SET app[1]:string newer; RPUSH app[1]:list newer");
+        // The cluster has no room to build the list that it skips.
+        pushKilobytes(3_000);
+        client.say("CONFIG SET maxmemory 1mb");
 
         if (isFile)
             importFile(MISSING, false);
@@ -167,6 +235,8 @@ class RangeImportTest extends NodeFixture {
         assertEquals(List.of("newer", List.of("newer"), -1L, List.of("f", "v"), 6L, ""),
                 client.sayAll("GET app[1]:string; LRANGE app[1]:list 0 -1; TTL app[1]:list;"
                         + " HGETALL app[1]:hash; DBSIZE; IMPORT STATE"));
+        assertLinesMatch(List.of(">> progress >>", "skipped 2 keys that exist",
+                "warning: 1 of them are queues.*", ".*app\\[1]:list.* in database 0"), said);
     }
 
     @Test

@@ -37,7 +37,8 @@ public final class KeyCommandMaker implements RdbFileReader.Visitor {
         EMPTY,
         /// Each replaces its key at once.
         REPLACED,
-        /// Each appears at once, unless its key exists.
+        /// Each appears at once, unless its key exists. Its commands begin with an `EXISTS`, which
+        /// `MissingKeys` takes.
         KEPT
     }
 
@@ -54,6 +55,7 @@ public final class KeyCommandMaker implements RdbFileReader.Visitor {
         key = next;
         isStarted = false;
         hasEntries = false;
+        if (target == Target.KEPT) send(Words.of("EXISTS", key.name()));
         return this::add;
     }
 

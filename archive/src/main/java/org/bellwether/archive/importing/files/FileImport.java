@@ -16,6 +16,7 @@ import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.importing.copy.CopyProgress;
 import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.copy.KeyRules;
+import org.bellwether.archive.importing.copy.MissingKeys;
 import org.bellwether.archive.importing.copy.ReplicatedCommand;
 import org.bellwether.archive.importing.copy.SortedLoad;
 import org.bellwether.archive.importing.copy.StagedCopy;
@@ -78,6 +79,16 @@ public final class FileImport {
         var contents = new SourceHistory(SourceHistory.NO_ID,
                 HexFormat.of().toHexDigits(checked.checksum()), 0);
         var loading = ImportState.loadingFile(data.name, run.options.excluded(), contents);
+        if (run.options.addsMissing()) {
+            begin(loading);
+            try (var missing = new MissingKeys(run)) {
+                write(checked, missing);
+                missing.flush();
+                end(clock);
+                missing.report();
+            }
+            return;
+        }
         if (run.options.flushes() && !flushesFirst && checked.commands() > 0) {
             claim.takeToStage(ImportState.stagingFile(data.name, contents), run.writer);
             replaceKeys(checked, loading);

@@ -14,6 +14,7 @@ import org.bellwether.archive.importing.RefusalAdvice;
 import org.bellwether.archive.importing.commands.KeyCommandMaker;
 import org.bellwether.archive.importing.copy.CopyProgress;
 import org.bellwether.archive.importing.copy.ImportRun;
+import org.bellwether.archive.importing.copy.MissingKeys;
 import org.bellwether.archive.importing.source.KeyDumps;
 import org.bellwether.archive.importing.source.RedisSource;
 /// Adds those keys of a running Redis that the cluster lacks, in one pass. Clients keep writing on both
@@ -25,26 +26,29 @@ public final class MissingKeysImport {
     /// @throws ImportException if it fails
     public static void copy(RedisSource source, ImportOptions options, ImportReporter reporter) {
         try (var claim = new ImportClaim(options)) {
-            try (var run = new ImportRun(options, reporter, RefusalAdvice.FOR_SERVER)) {
+            try (var run = new ImportRun(options, reporter, RefusalAdvice.FOR_SERVER);
+                    var missing = new MissingKeys(run)) {
                 claim.takeAndKeep(source.name(), _ -> {}, run.writer);
                 claim.restart(ImportState.loading(source.name(), options.excluded(),
                         Map.of(ImportState.ONLY_SHARD, StreamPosition
                                 .scanned(source.shards().getFirst().historyAtStart()))),
                         run.writer);
                 var clock = new CopyProgress();
-                source.shards().forEach(shard -> copy(shard, run));
+                source.shards().forEach(shard -> copy(shard, run, missing));
+                missing.flush();
                 run.rules.reportOmissions(reporter);
                 run.writer.end();
                 reporter.say(clock.summaryOf(Objects.requireNonNull(options.range()),
                         run.copiedKeys.sum(), 0));
+                missing.report();
             } catch (ImportException failed) {
                 throw claim.giveUp(failed);
             }
         }
     }
 
-    private static void copy(RedisSource.Shard shard, ImportRun run) {
-        var maker = new KeyCommandMaker(run.writer::add, run.copiedKeys,
+    private static void copy(RedisSource.Shard shard, ImportRun run, MissingKeys missing) {
+        var maker = new KeyCommandMaker(missing, run.copiedKeys,
                 KeyCommandMaker.Target.KEPT);
         try (var server = shard.connect()) {
             var dumps = new KeyDumps(server, shard.version());
