@@ -43,8 +43,12 @@ public final class LeadingMachine {
         this(RulesVersion.NEWEST, START_MILLIS);
     }
 
-    LeadingMachine(int version, long millis) {
+    public LeadingMachine(int version, long millis) {
         now = new Stamp(millis, millis);
+        upgrade(version);
+    }
+
+    public void upgrade(int version) {
         apply(Payload.upgrade(version, now));
     }
 

@@ -1,10 +1,14 @@
 package org.bellwether.redis.stream;
 
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Gatherers;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.stream.StoredStream.MessageNumber;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The options `IDMP` and `IDMPAUTO` of `XADD`, with which a producer can repeat an entry without adding
@@ -12,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class IdempotentAdd {
     static final long SECONDS_MAX = 86_400;
     static final long SIZE_MAX = 10_000;
+    private static final Comparator<List<byte[]>> PAIR_ORDER = Comparator
+            .<List<byte[]>, byte[]>comparing(List::getFirst, Arrays::compareUnsigned)
+            .thenComparing(List::getLast, Arrays::compareUnsigned);
 
     private final Invocation call;
     /// The position of the option; 0 without one.
@@ -49,12 +56,30 @@ final class IdempotentAdd {
     @Nullable
     StreamId findEarlier(StoredStream stream, List<byte[]> fields) {
         if (optionAt == 0) return null;
-        digest = KnownMessages.digest(call, call.raw(optionAt + 1),
-                call.is(optionAt, "idmp") ? List.of(call.raw(optionAt + 2)) : fields);
-        var earlier = new KnownMessages(stream).find(digest);
+        boolean isNamed = call.is(optionAt, "idmp");
+        var producer = call.raw(optionAt + 1);
+        var known = new KnownMessages(stream);
+        digest = KnownMessages.digest(call, producer,
+                isNamed ? List.of(call.raw(optionAt + 2)) : fields);
+        var earlier = known.find(digest);
+        // Up to version 10, a digest has the fields in the client's order, and a leader knows no other.
+        if (earlier == null && !isNamed && call.rulesVersion() >= RulesVersion.V11) {
+            var ofSorted = KnownMessages.digest(call, producer, sortedPairs(fields));
+            if (!Arrays.equals(ofSorted, digest)) earlier = known.find(ofSorted);
+            digest = ofSorted;
+        }
         if (earlier != null)
             stream.setNumber(MessageNumber.REPEATED, stream.number(MessageNumber.REPEATED) + 1);
         return earlier;
+    }
+
+    /// A producer that keeps the fields in a map can repeat them in another order.
+    private List<byte[]> sortedPairs(List<byte[]> fields) {
+        int passes = Integer.SIZE - Integer.numberOfLeadingZeros(fields.size());
+        call.work().add((long) passes * fields.size());
+        fields.forEach(each -> call.work().addBytes((long) passes * each.length));
+        return fields.stream().gather(Gatherers.windowFixed(2)).sorted(PAIR_ORDER)
+                .flatMap(List::stream).toList();
     }
 
     void remember(StoredStream stream, StreamId id) {
