@@ -350,8 +350,10 @@ public final class Machine implements ChangeFeed {
 
     /// Begins to try out requests on the current state. That is valid until the tables change.
     public DryRun dryRun() {
-        return new DryRun(this, ChangedKeyspace.forDryRun(applied.rows(), applied.catalog(),
-                storage.metadata().stamp()), limits);
+        var keyspace = ChangedKeyspace.forDryRun(applied.rows(), applied.catalog(),
+                storage.metadata().stamp());
+        keyspace.reportDeadlinesTo(applied);
+        return new DryRun(this, keyspace, limits);
     }
 
     @Override

@@ -2,7 +2,7 @@ package org.bellwether.node.reads;
 
 import java.time.Duration;
 
-/// Decides whether a read waits for the entry that expires a key whose time has passed. If it took the key for absent by its
+/// Decides whether a read waits for the entry that expires a key or a hash field whose time has passed. If it took the key for absent by its
 /// own clock, a later read on another node could find the key again.
 ///
 /// All times are [org.bellwether.storage.Stamp#elapsedMillis].

@@ -112,7 +112,7 @@ final class ReadScheduler {
         var outcome = caller == null ? null : refusal(read, caller);
         if (outcome == null) {
             outcome = lookUp(read, caller, false);
-            if (outcome == null || hasFoundExpiredKey(0)) return false;
+            if (outcome == null || awaitsExpiry(machine.takeEarliestEnd(), 0)) return false;
         }
         if (awaitsMemory(caller, outcome)) return false;
         if (isTooSlowForLoop(read, outcome)) {
@@ -123,13 +123,32 @@ final class ReadScheduler {
         return true;
     }
 
-    /// Whether the last lookup has found a key whose time has passed, although no applied entry says so
-    /// yet, and the read should wait for that entry.
-    private boolean hasFoundExpiredKey(int earlierAttempts) {
-        long endMillis = machine.takeEarliestEnd();
+    /// Whether something has expired at this time, although no applied entry says so yet, and a read
+    /// should wait for that entry.
+    ///
+    /// @param endMillis see [Machine#takeEarliestEnd]
+    private boolean awaitsExpiry(long endMillis, int earlierAttempts) {
         return endMillis != Long.MAX_VALUE && expiryWait.continues(endMillis,
                 context.now().elapsedMillis(), storage.metadata().stamp().elapsedMillis(),
                 earlierAttempts, context.pauses().runningNanos(loop.nanoTime()) / 1_000_000);
+    }
+
+    /// Repeats a read later if it [#awaitsExpiry]. It may see what has expired since it began, or else a
+    /// hash in which fields expire all the time could not be read.
+    private boolean delaysForExpiry(PendingRead read, long endMillis) {
+        if (endMillis == Long.MAX_VALUE || endMillis > beganMillis(read)
+                || !awaitsExpiry(endMillis, read.attempts))
+            return false;
+        read.attempts++;
+        read.awaitedMillis = endMillis;
+        read.triedIndex = storage.appliedIndex();
+        held.delay(read, ExpiryWait.RETRY);
+        return true;
+    }
+
+    private long beganMillis(PendingRead read) {
+        if (read.beganMillis == 0) read.beganMillis = context.now().elapsedMillis();
+        return read.beganMillis;
     }
 
     private static boolean isTooSlowForLoop(Read.Plain read, Outcome outcome) {
@@ -145,7 +164,30 @@ final class ReadScheduler {
     /// @param refused the outcome on the event loop
     private void readLong(Read.Plain plain, PendingRead read, Outcome refused) {
         long bytes = Machine.largeValueBytes(refused);
-        if (bytes == 0 || !held.await(read, bytes)) readInBackground(plain, read);
+        if (bytes == 0) {
+            readSlow(plain, read);
+        } else if (!held.await(read, bytes)) {
+            readInBackground(plain, read);
+        }
+    }
+
+    /// What a slow read will find is unknown, so it waits if anything has just expired.
+    private void readSlow(Read request, PendingRead read) {
+        long beganMillis = beganMillis(read);
+        boolean isBehind = storage.metadata().stamp().elapsedMillis() < beganMillis
+                && hasExpiredRows();
+        if (!isBehind || !delaysForExpiry(read, beganMillis)) readInBackground(request, read);
+    }
+
+    private boolean hasExpiredRows() {
+        try {
+            return !storage.isSlow() && !machine.unreadable()
+                    .expiredKeys(storage, machine.catalog().expiryClocks(context.now()), 1)
+                    .isEmpty();
+        } catch (CorruptStorageException corrupt) {
+            context.tablesCorrupted(TableCorruption.badBlock(corrupt));
+            return false;
+        }
     }
 
     private void readInBackground(Read request, PendingRead read) {
@@ -251,7 +293,15 @@ final class ReadScheduler {
     }
 
     private void answer(PendingRead read) {
-        if (read.isAnswered() || held.addIfBehind(read)) return;
+        if (read.isAnswered()) return;
+        if (held.addIfBehind(read)) {
+            // Otherwise each read of a pipeline could wait for an entry of its own.
+            beganMillis(read);
+            return;
+        }
+        if (read.attempts > 0 && read.triedIndex == storage.appliedIndex()
+                && delaysForExpiry(read, read.awaitedMillis))
+            return;
         if (context.tablesAreCatchingUp()
                 && read.readCaller() instanceof PatientCaller caller
                 && context.stalledNanos() < caller.patienceNanos()) {
@@ -314,10 +364,9 @@ final class ReadScheduler {
         }
         usedBytes += run.steps() * NodeLimits.TURN_READ_BYTES / NodeLimits.TURN_PROGRAM_STEPS;
         if (usedBytes >= NodeLimits.TURN_READ_BYTES / 2) scheduleTurn();
-        if (hasFoundExpiredKey(read.attempts++))
-            held.delay(read, ExpiryWait.RETRY);
-        else if (run.isStopped())
-            readInBackground(read.read, read);
+        if (delaysForExpiry(read, machine.takeEarliestEnd())) return;
+        if (run.isStopped())
+            readSlow(read.read, read);
         else
             read.answer(run.outcome());
     }
@@ -333,13 +382,12 @@ final class ReadScheduler {
             usedBytes += NodeLimits.TURN_READ_BYTES_MIN;
             readAhead.addBehindEarlier(read, plain);
         } else if (plain.parts() > LOOP_KEYS_MAX) {
-            readInBackground(plain, read);
+            readSlow(plain, read);
         } else {
             var found = read.rowsLoaded || readAhead.isInMemory(plain) ? lookUp(read, plain) : null;
+            if (found != null && delaysForExpiry(read, machine.takeEarliestEnd())) return;
             if (found != null && isTooSlowForLoop(plain, found)) {
                 readLong(plain, read, found);
-            } else if (found != null && hasFoundExpiredKey(read.attempts++)) {
-                held.delay(read, ExpiryWait.RETRY);
             } else if (found != null && awaitsMemory(caller, found)) {
                 read.isLarge = true;
                 held.delay(read, MEMORY_RETRY);

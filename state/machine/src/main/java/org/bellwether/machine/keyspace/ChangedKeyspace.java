@@ -66,6 +66,7 @@ public final class ChangedKeyspace implements Keyspace {
     private boolean hasSeenTime;
     private boolean hasChangedTimed;
     private @Nullable KeyNote note;
+    private @Nullable Keyspace deadlineReader;
 
     /// A value as its row holds it.
     ///
@@ -170,6 +171,16 @@ public final class ChangedKeyspace implements Keyspace {
     @Override
     public void timeSeen() {
         hasSeenTime = true;
+    }
+
+    /// Passes [#deadlineSeen] on, for a read that runs as a dry run.
+    public void reportDeadlinesTo(Keyspace reader) {
+        deadlineReader = reader;
+    }
+
+    @Override
+    public void deadlineSeen(long deadline) {
+        if (deadlineReader != null) deadlineReader.deadlineSeen(deadline);
     }
 
     /// Keeps one [KeyNote], in place of the one before. An absent key gets none.

@@ -39,6 +39,9 @@ public interface Keyspace {
     /// Called if a result may depend on [#now] in a way that [#stored] does not show.
     default void timeSeen() {}
 
+    /// Called if a result would be different after a deadline that no row has, such as that of a hash field.
+    default void deadlineSeen(long deadline) {}
+
     /// Called before the pieces of a string are joined. Nothing else counts those that the same
     /// entry has written.
     default void beforeJoin(int bytes) {}

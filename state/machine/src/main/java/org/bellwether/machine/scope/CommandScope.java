@@ -141,9 +141,18 @@ public class CommandScope {
     /// Whether a date has passed by the [#clocks]. If so, the log gets that time even if the command
     /// changes nothing, so that no later read sees an earlier one.
     public final boolean hasPassed(long dateMillis) {
-        if (dateMillis > clocks().clockMillis() || clocks().holdsExpiry()) return false;
+        if (dateMillis > clocks().clockMillis() || clocks().holdsExpiry()) {
+            dependsOnDate(dateMillis);
+            return false;
+        }
         staged.keyspace.timeSeen();
         return true;
+    }
+
+    /// Says that the result changes at a date after the [#clocks]. If the node's own clock has passed
+    /// that date, a read waits for the log, and runs again.
+    public final void dependsOnDate(long dateMillis) {
+        staged.keyspace.deadlineSeen(clocks().deadlineAt(dateMillis));
     }
 
     /// Returns the time in milliseconds since 1970: that of its entry for a write, and the node's

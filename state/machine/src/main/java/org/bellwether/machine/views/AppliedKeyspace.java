@@ -34,7 +34,7 @@ public final class AppliedKeyspace implements Keyspace {
         var row = storage.get(rowKey);
         if (row == null) return null;
         lookedUpBytes += row.value().length();
-        if (row.expires() != Versioned.NEVER) noteEnd(row.expires());
+        if (row.expires() != Versioned.NEVER) deadlineSeen(row.expires());
         return row;
     }
 
@@ -66,7 +66,8 @@ public final class AppliedKeyspace implements Keyspace {
                 : cardinalities.get(key, row.value(), estimate);
     }
 
-    private void noteEnd(long deadline) {
+    @Override
+    public void deadlineSeen(long deadline) {
         var now = now();
         long leftMillis = now.expiryOf(deadline) - now.clockMillis();
         if (leftMillis > 0 && !now.holdsExpiry()
@@ -74,7 +75,7 @@ public final class AppliedKeyspace implements Keyspace {
             earliestEndMillis = now.elapsedMillis() + leftMillis;
     }
 
-    /// Returns when the first of the keys expires that were found since the last call, as
+    /// Returns when the first of the keys and hash fields expires that were found since the last call, as
     /// [Stamp#elapsedMillis]; [Long#MAX_VALUE] if none does.
     public long takeEarliestEnd() {
         long earliest = earliestEndMillis;

@@ -86,7 +86,7 @@ public final class HashCommands {
                         .handledBy(HashCommands::getMany)
                         .since("2.0.0", "Returns the values of several fields."),
                 HASH.command("hlen", 2, READONLY, FAST).key(RO)
-                        .handledBy(call -> call.reply().integer(hash(call).size()))
+                        .handledBy(call -> call.reply().integer(hash(call).length(call)))
                         .since("2.0.0", "Counts the fields."),
                 HASH.command("hgetall", 2, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output_order").linearIn("fields")

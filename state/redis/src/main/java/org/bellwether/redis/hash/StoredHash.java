@@ -112,6 +112,16 @@ public final class StoredHash {
         return collection == null ? 0 : storedCount(collection) - expiredCount(collection);
     }
 
+    /// Returns the [#size] for a reply, which is valid only until the next field expires.
+    long length(Invocation call) {
+        long size = size();
+        if (collection != null && collection.number(DATE_COUNT) > 0 && !call.isReplayOfVersion4()) {
+            var next = collection.tree().at(2 * storedCount(collection) - size);
+            if (next.isValid()) scope.dependsOnDate(FieldFormat.millisIn(next.key()));
+        }
+        return size;
+    }
+
     /// Returns null if the field is absent.
     public @Nullable HashField get(byte[] name) {
         var stored = collection == null ? null : collection.tree().get(treeKey(name));
