@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.User;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A user learns nothing of the keys outside its prefixes. The fixture's client is an administrator.
 @Timeout(120)
@@ -86,6 +89,27 @@ class OtherUsersKeysTest extends NodeFixture {
             assertTrue(OWN.contains((String) anne.eval("return redis.call('randomkey')")));
         }
         assertEquals("# Keyspace\r\n", anne.eval("return redis.call('info', 'keyspace')"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void randomKeysCoverAllReadableKeys_andNoDeletedOnes(boolean isInScript) throws Exception {
+        client.eval("for i = 10000, 19999 do redis.call('mset', 'b:'..i, 1, 'c:'..i, 1) end");
+        var fifths = new HashSet<Integer>();
+        for (int i = 0; i < 100; i++) {
+            var key = randomKey(isInScript);
+            assertTrue(key.matches("[bd]:.*"), key);
+            if (!OWN.contains(key)) fifths.add(Integer.parseInt(key.substring(3)) / 2_000);
+        }
+        assertEquals(5, fifths.size());
+        client.eval("for i = 10000, 19999 do redis.call('del', 'b:'..i) end");
+        assertTrue(OWN.contains(randomKey(isInScript)));
+    }
+
+    private String randomKey(boolean isInScript) throws Exception {
+        return (String) (isInScript
+                ? anne.eval("return redis.call('randomkey')")
+                : anne.say("RANDOMKEY"));
     }
 
     @Test

@@ -75,7 +75,6 @@ class RealNodeTest {
         assertTrue((long) client.say("TTL k") > 8_999_999_999_999_000L);
     }
 
-    /// `RANDOMKEY` uses a view that can be older than the last write of this client.
     @Test
     void randomkeyReturnsNoDeletedKey() throws Exception {
         for (int i = 0; i < 40; i++)

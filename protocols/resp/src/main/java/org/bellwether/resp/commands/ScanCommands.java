@@ -4,24 +4,21 @@ import static org.bellwether.redis.command.CommandFlag.READONLY;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
-import org.bellwether.api.Revision;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.command.AclCategory;
-import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.resp.listing.CursorSearch;
 import org.bellwether.resp.listing.KeyListing;
+import org.bellwether.resp.listing.RandomKey;
 import org.bellwether.resp.listing.ReadablePage;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.session.RespRequest;
@@ -34,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class ScanCommands {
     private static final Group KEY = new Group("generic", AclCategory.KEYSPACE);
     private static final int DEFAULT_COUNT = 10;
-    private static final int RANDOM_STEP_MAX = 64;
     private static final Glob ALL = compile(new byte[]{'*'});
 
     private ScanCommands() {}
@@ -48,12 +44,15 @@ final class ScanCommands {
                         .with(Trait.SCANS).inScript(ScriptScans::keys)
                         .since("1.0.0", "Returns all keys that match a pattern."),
                 KEY.command("randomkey", 1, READONLY)
-                        .tips("request_policy:all_shards", "nondeterministic_output")
-                        .needs(AccessRequirement.KEYS).exclusive(ScanCommands::randomkey)
-                        .with(Trait.SCANS).inScript(ScriptScans::randomkey)
+                        .tips("request_policy:all_shards", "response_policy:special",
+                                "nondeterministic_output")
+                        .needs(AccessRequirement.KEYS).exclusive(RandomKey::reply)
+                        .with(Trait.SCANS)
+                        .inScript((script, _, out) -> RandomKey.reply(script, out))
                         .since("1.0.0", "Returns a random key."),
                 KEY.command("scan", -2, READONLY)
-                        .tips("nondeterministic_output", "request_policy:special")
+                        .tips("nondeterministic_output", "request_policy:special",
+                                "response_policy:special")
                         .cost("O(1) for every call, O(N) for all of N keys.")
                         .needs(AccessRequirement.KEYS).exclusive(ScanCommands::scan)
                         .with(Trait.SCANS).inScript(ScriptScans::scan)
@@ -131,82 +130,8 @@ final class ScanCommands {
         }
     }
 
-    /// All users share the cursors and the last random key. Where a reply continues would tell about a key of another user.
+    /// All users share the cursors. Where a reply continues would tell about a key of another user.
     static @Nullable Bytes ifReadable(Access access, @Nullable Bytes key) {
         return key != null && access.allows(Permission.READ, key) ? key : null;
-    }
-
-    /// Returns by how many keys `RANDOMKEY` advances.
-    static int randomSteps() {
-        return 1 + ThreadLocalRandom.current().nextInt(RANDOM_STEP_MAX);
-    }
-
-    /// Advances a random number of keys from the last random key. Keys are ordered, so an exact uniform choice would have
-    /// to count them; this one is uniform only over many calls.
-    private static void randomkey(RespRequest request) {
-        request.setFormat((result, out) -> {
-            var keys = ((Result.Page) result).keys();
-            if (keys.isEmpty()) {
-                out.nullBulkString();
-            } else {
-                out.bulkString(keys.getLast());
-            }
-        });
-        new RandomKey(request)
-                .readPage(ifReadable(request.session().access(),
-                        request.session().server().cursors()
-                                .lastRandomKey(request.session().database())));
-    }
-
-    /// A page can be older than this client's last write, so it can contain deleted keys. Each candidate is therefore
-    /// checked by a second read. If it is gone, a new page from the first key is current. If all keys of that page are
-    /// gone as well, the reply is that of an empty database.
-    private static final class RandomKey {
-        private final RespRequest request;
-        private final int steps = randomSteps();
-
-        RandomKey(RespRequest request) {
-            this.request = request;
-        }
-
-        void readPage(@Nullable Bytes after) {
-            ReadablePage.read(request, new Read.Scan(after, steps), outcome -> {
-                if (outcome instanceof Outcome.Applied(Result.TypedPage page, var at)) {
-                    choose(new ArrayList<>(page.keys()), after == null, at);
-                } else {
-                    request.accept(outcome);
-                }
-            });
-        }
-
-        /// Chooses the last key of the page that still exists.
-        ///
-        /// @param page     loses the keys that turn out to be deleted
-        /// @param fromStart whether the page begins with the first key
-        /// @param at       the revision of the page
-        private void choose(List<Bytes> page, boolean fromStart, Revision at) {
-            var cursors = request.session().server().cursors();
-            if (page.isEmpty()) {
-                cursors.setLastRandomKey(request.session().database(), null);
-                if (fromStart) {
-                    request.accept(new Outcome.Applied(new Result.Page(List.of()), at));
-                } else {
-                    readPage(null);
-                }
-                return;
-            }
-            var key = page.removeLast();
-            var exists = new Read.Count(List.of(key));
-            request.read(CommandPlan.inDatabase(request.session().database(), exists), found -> {
-                if (!(found instanceof Outcome.Applied(Result.Amount(var count), var countedAt))) {
-                    request.accept(found);
-                } else if (count > 0) {
-                    cursors.setLastRandomKey(request.session().database(), key);
-                    request.accept(new Outcome.Applied(new Result.Page(List.of(key)), countedAt));
-                } else {
-                    choose(fromStart ? page : new ArrayList<>(), fromStart, at);
-                }
-            });
-        }
     }
 }

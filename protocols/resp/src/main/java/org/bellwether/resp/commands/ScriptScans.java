@@ -11,12 +11,11 @@ import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.commands.ScanCommands.ScanOptions;
 import org.bellwether.resp.listing.ReadableKeys;
-import org.bellwether.resp.listing.ReadablePage;
 import org.bellwether.resp.session.Cursors;
 import org.bellwether.resp.session.ScriptContext;
 import org.jspecify.annotations.Nullable;
 
-/// `SCAN`, `KEYS` and `RANDOMKEY` inside a script or a transaction. Unlike [ScanCommands], they read
+/// `SCAN` and `KEYS` inside a script or a transaction. Unlike [ScanCommands], they read
 /// all their pages at once, and see its own writes. A user gets the keys that it may read.
 final class ScriptScans {
     /// Memory of a key in a reply without its bytes.
@@ -48,22 +47,6 @@ final class ScriptScans {
         out.array(2);
         out.bulkString(cursor);
         ReplyFormats.writeKeys(listing.found, out);
-    }
-
-    static void randomkey(ScriptContext script, Arguments arguments, ReplyWriter out) {
-        var after = ScanCommands.ifReadable(script.access(),
-                script.cursors().lastRandomKey(script.database()));
-        int steps = ScanCommands.randomSteps();
-        var keys = readablePage(script, new Read.Scan(after, steps)).keys();
-        if (keys.isEmpty() && after != null)
-            keys = readablePage(script, new Read.Scan(null, steps)).keys();
-        if (keys.isEmpty()) {
-            out.nullBulkString();
-            return;
-        }
-        var key = keys.getLast();
-        script.cursors().setLastRandomKey(script.database(), key);
-        out.bulkString(key);
     }
 
     /// Looks at as many keys as the options say, and keeps those that match.
@@ -106,17 +89,9 @@ final class ScriptScans {
 
     private Result.TypedPage nextPage(@Nullable Bytes after, int count) {
         var pattern = options.pattern();
-        var page = readablePage(script, new Read.Scan(pattern.prefix(), after, count));
+        var page = ReadableKeys.pageOf(script, new Read.Scan(pattern.prefix(), after, count));
         for (var key : page.keys())
             script.charge(pattern.steps() * (1L + key.length() / BYTES_PER_STEP));
         return page;
-    }
-
-    /// Returns the same as a [ReadablePage].
-    private static Result.TypedPage readablePage(ScriptContext script, Read.Scan scan) {
-        var readable = new ReadableKeys(script.access(), scan);
-        for (var next = readable.nextScan(); next != null; next = readable.nextScan())
-            readable.add(script.scan(next));
-        return readable.page();
     }
 }

@@ -11,6 +11,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.Permission;
+import org.bellwether.resp.session.ScriptContext;
 import org.jspecify.annotations.Nullable;
 
 /// Collects one page of a scan for a user that may read only some keys. The caller reads the pages
@@ -24,7 +25,7 @@ public final class ReadableKeys {
     private @Nullable Bytes after;
     private int askedCount;
 
-    public ReadableKeys(Access access, Read.Scan scan) {
+    ReadableKeys(Access access, Read.Scan scan) {
         var first = scan.after();
         this.access = access;
         this.count = scan.count();
@@ -35,8 +36,16 @@ public final class ReadableKeys {
                 .collect(Collectors.toCollection(ArrayDeque::new));
     }
 
+    /// Returns the same as a [ReadablePage], inside a script.
+    public static Result.TypedPage pageOf(ScriptContext script, Read.Scan scan) {
+        var readable = new ReadableKeys(script.access(), scan);
+        for (var next = readable.nextScan(); next != null; next = readable.nextScan())
+            readable.add(script.scan(next));
+        return readable.page();
+    }
+
     /// Returns null when the page is complete.
-    public Read.@Nullable Scan nextScan() {
+    Read.@Nullable Scan nextScan() {
         if (keys.size() == count || prefixes.isEmpty()) return null;
         var prefix = prefixes.getFirst();
         askedCount = access.allowsAll(Permission.READ, prefix)
@@ -45,7 +54,7 @@ public final class ReadableKeys {
         return new Read.Scan(prefix, after, askedCount);
     }
 
-    public void add(Result.TypedPage page) {
+    void add(Result.TypedPage page) {
         for (int i = 0; i < page.keys().size() && keys.size() < count; i++) {
             var key = page.keys().get(i);
             after = key;
@@ -56,7 +65,7 @@ public final class ReadableKeys {
         if (page.keys().size() < askedCount) prefixes.removeFirst();
     }
 
-    public Result.TypedPage page() {
+    Result.TypedPage page() {
         return new Result.TypedPage(keys, types);
     }
 }

@@ -24,7 +24,7 @@ public final class Cursors {
         }
     };
     private final @Nullable Bytes[] latest = new Bytes[Limits.DATABASES];
-    private final @Nullable Bytes[] lastRandomKeys = new Bytes[Limits.DATABASES];
+    private final DrawnKeys drawnKeys = new DrawnKeys();
 
     /// Returns the cursor that stands for a key, never 0. It must not change between versions of the program.
     public static long of(byte[] key) {
@@ -63,13 +63,8 @@ public final class Cursors {
         return latest[database];
     }
 
-    /// Where `RANDOMKEY` goes on; null for the first key.
-    @Nullable
-    public synchronized Bytes lastRandomKey(int database) {
-        return lastRandomKeys[database];
-    }
-
-    public synchronized void setLastRandomKey(int database, @Nullable Bytes key) {
-        lastRandomKeys[database] = key;
+    /// Returns where `RANDOMKEY` goes on.
+    public DrawnKeys drawnKeys() {
+        return drawnKeys;
     }
 }
