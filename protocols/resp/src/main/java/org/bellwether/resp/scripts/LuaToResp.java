@@ -4,6 +4,7 @@ import org.bellwether.lua.value.LuaNumbers;
 import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaString;
 import org.bellwether.lua.value.LuaTable;
+import org.bellwether.redis.collection.Doubles;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.store.NodeLimits;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,6 @@ final class LuaToResp {
     private static final int VALUE_STEPS = 3;
     /// Looking for the fields that give a table another meaning than an array.
     private static final int TABLE_STEPS = 8;
-    private static final int DOUBLE_PRECISION = 17;
 
     private final LuaState state;
     private final boolean isScriptResp3;
@@ -94,7 +94,8 @@ final class LuaToResp {
 
     private boolean writeResp3(LuaTable table) {
         if (table.get(RespToLua.DOUBLE) instanceof Double number) {
-            out.fraction(state.formatNumber(number, DOUBLE_PRECISION).toString());
+            state.chargeSteps(RedisApi.NUMBER_STEPS);
+            out.fraction(Doubles.format(number));
         } else if (table.get(RespToLua.BIG_NUMBER) instanceof LuaString digits) {
             out.bigNumber(charged(digits).toString());
         } else if (table.get(RespToLua.VERBATIM) instanceof LuaTable fields

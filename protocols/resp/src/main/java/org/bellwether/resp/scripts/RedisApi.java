@@ -10,6 +10,7 @@ import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaString;
 import org.bellwether.lua.value.LuaTable;
 import org.bellwether.lua.value.LuaValues;
+import org.bellwether.redis.collection.Doubles;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.resp.config.RespConfig;
@@ -25,8 +26,8 @@ final class RedisApi {
     private static final int LOG_NOTICE = 2;
     private static final int LOGGED_CHARS_MAX = 1_000;
     private static final int REPL_ALL = 3;
-    /// Redis passes numbers to commands with all their digits.
-    private static final int ARGUMENT_PRECISION = 17;
+    /// For the text of a number.
+    static final int NUMBER_STEPS = 5;
     /// A command may hash or parse each byte of an argument.
     private static final int ARGUMENT_BYTES_PER_STEP = 16;
     private static final int SHA_STEPS = 40;
@@ -188,8 +189,7 @@ final class RedisApi {
         long bytes = 0;
         for (int i = 0; i < words.length; i++) {
             var value = arguments.get(i + 1);
-            if (value instanceof Double number)
-                value = state.formatNumber(number, ARGUMENT_PRECISION);
+            if (value instanceof Double number) value = argumentOf(number);
             if (!(value instanceof LuaString text)) {
                 throw new CommandError(
                         "ERR Lua redis lib command arguments must be strings or integers");
@@ -200,6 +200,13 @@ final class RedisApi {
         }
         Objects.requireNonNull(run).requireCommandFits(bytes);
         return Arguments.of(words);
+    }
+
+    /// Unlike in a reply, zero has no sign here, and NaN has that of `tostring`.
+    private LuaString argumentOf(double number) {
+        if (Double.isNaN(number)) return state.formatNumber(number, LuaNumbers.PRECISION);
+        state.chargeSteps(NUMBER_STEPS);
+        return state.newString(Doubles.format(number == 0 ? 0 : number));
     }
 
     private Object aclCheck(LuaArguments arguments) {
@@ -227,7 +234,7 @@ final class RedisApi {
 
     /// Has no effect: a write that only the leader had would make the nodes differ.
     private Object setRepl(LuaArguments arguments) {
-        if (arguments.count() != 1) throw error("redis.set_repl() requires two arguments.");
+        if (arguments.count() != 1) throw error("redis.set_repl() requires one argument.");
         if ((integerOrZero(arguments.get(1)) & ~REPL_ALL) != 0) {
             throw error("Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or"
                     + " REPL_NONE.");
@@ -260,7 +267,7 @@ final class RedisApi {
         if (state.toNumber(arguments.get(1)) == null)
             throw error("First argument must be a number (log level).");
         int level = integerOrZero(arguments.get(1));
-        if (level < 0 || level > LOG_WARNING) throw error("Invalid debug level.");
+        if (level < 0 || level > LOG_WARNING) throw error("Invalid log level.");
         if (level < LOG_NOTICE) return LuaValues.NONE;
         var line = new StringBuilder();
         for (int i = 2; i <= arguments.count() && line.length() < LOGGED_CHARS_MAX; i++) {

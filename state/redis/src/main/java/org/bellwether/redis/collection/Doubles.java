@@ -9,7 +9,7 @@ import org.bellwether.machine.tree.Work;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
 
-/// Numbers of type `double` as text. They are parsed like C's `strtod`, and printed like `%.17g`.
+/// Numbers of type `double` as text. They are parsed like C's `strtod`, and printed as in Redis 7.4.
 public final class Doubles {
     public static final String INVALID = "ERR value is not a valid float";
 
@@ -21,6 +21,8 @@ public final class Doubles {
     private static final int FRACTION_BITS = 52;
     /// From here on, the power of five that yields 17 digits fits into a long.
     private static final double FAST_FRACTION_MIN = 1e-10;
+    /// Redis prints whole numbers up to this size with all their digits.
+    private static final double INTEGER_MAX = 0x1p62;
     private static final int FAST_STEPS = 5;
     private static final int PARSE_STEPS = 20;
     private static final int BIG_DECIMAL_STEPS = 200;
@@ -130,10 +132,48 @@ public final class Doubles {
         return true;
     }
 
+    /// Returns the text of a score, or of a number from a script.
+    public static String format(double value) {
+        if (Double.isNaN(value)) return "nan";
+        double size = Math.abs(value);
+        String text;
+        if (Double.isInfinite(size)) {
+            text = "inf";
+        } else if (size <= INTEGER_MAX && size == Math.rint(size)) {
+            text = Long.toString((long) size);
+        } else {
+            text = layOut(ShortDecimal.of(size));
+        }
+        return Double.doubleToRawLongBits(value) < 0 ? "-" + text : text;
+    }
+
+    /// Like [#format(double)], for the reply of a command.
+    public static String format(double value, Invocation call) {
+        if (call.isReplayOfVersion4()) return formatAllDigits(value, call.work());
+        call.work().add(FAST_STEPS);
+        return format(value);
+    }
+
+    /// Redis uses an exponent for more than seven added zeros, and for more than six decimal places
+    /// unless the first digit is near the point.
+    private static String layOut(ShortDecimal number) {
+        var digits = Long.toString(number.digits());
+        int last = number.exponent();
+        int first = last + digits.length() - 1;
+        if (last >= 0 && last <= 7) return digits + "0".repeat(last);
+        if (last < 0 && (last >= -6 || Math.abs(first) <= 3)) {
+            return first < 0
+                    ? "0." + "0".repeat(-first - 1) + digits
+                    : digits.substring(0, first + 1) + "." + digits.substring(first + 1);
+        }
+        return digits.charAt(0) + (digits.length() > 1 ? "." + digits.substring(1) : "")
+                + (first < 0 ? "e" : "e+") + first;
+    }
+
     /// Returns the text of C's `%.17g`.
     ///
     /// @param value not NaN
-    public static String format(double value, Work work) {
+    public static String formatAllDigits(double value, Work work) {
         work.add(FAST_STEPS);
         double size = Math.abs(value);
         String text;

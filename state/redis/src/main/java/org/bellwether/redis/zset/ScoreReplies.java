@@ -12,7 +12,7 @@ final class ScoreReplies {
         if (Double.isNaN(score)) {
             call.reply().nullBulkString();
         } else {
-            call.reply().fraction(Doubles.format(score, call.work()));
+            call.reply().fraction(Doubles.format(score, call));
         }
     }
 

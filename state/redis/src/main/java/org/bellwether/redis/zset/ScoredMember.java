@@ -51,6 +51,6 @@ public record ScoredMember(byte[] member, double score) {
 
     /// Returns the score as an argument of `ZADD`.
     public byte[] scoreText() {
-        return Bytes.utf8(Doubles.format(score, new Work(Long.MAX_VALUE))).array();
+        return Bytes.utf8(Doubles.format(score)).array();
     }
 }

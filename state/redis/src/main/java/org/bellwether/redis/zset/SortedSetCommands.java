@@ -344,13 +344,17 @@ public final class SortedSetCommands {
                 : set.list().stream().filter(each -> scan.matches(each.member())).toList();
         scan.beginReply((scan.hasValues() ? 2L : 1) * page.size());
         for (var element : page) {
-            double score = element.score();
-            boolean isInteger = !set.isLarge() && Math.abs(score) <= COMPACT_INTEGER_MAX
-                    && score == Math.rint(score);
             call.reply().bulkString(element.member());
-            if (!scan.hasValues()) continue;
-            call.reply().bulkString(
-                    isInteger ? Long.toString((long) score) : Doubles.format(score, call.work()));
+            if (scan.hasValues())
+                call.reply().bulkString(scannedScore(call, element.score(), set.isLarge()));
         }
+    }
+
+    /// In a large set, `ZSCAN` of Redis has 17 digits, unlike its other commands.
+    private static String scannedScore(Invocation call, double score, boolean isLarge) {
+        if (isLarge) return Doubles.formatAllDigits(score, call.work());
+        return Math.abs(score) <= COMPACT_INTEGER_MAX && score == Math.rint(score)
+                ? Long.toString((long) score)
+                : Doubles.format(score, call);
     }
 }

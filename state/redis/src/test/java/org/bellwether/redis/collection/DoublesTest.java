@@ -14,12 +14,33 @@ import org.junit.jupiter.api.Test;
 class DoublesTest {
     private final Work work = new Work(Long.MAX_VALUE);
 
+    /// The texts of Redis 7.4.7.
+    @Test
+    void printsLikeRedis() {
+        for (var text : List.of("0", "-0", "inf", "-inf", "nan", "0.1", "-1.5", "0.00001", "1e-7",
+                "1767225600.123", "1767225600.123456", "1.7672256001234567e+9", "1.23456789e-4",
+                "1767225600000000000", "4611686018427387904", "4611686018427389000", "1e+19",
+                "99999999999999990000000", "5e-324", "1.7976931348623157e+308"))
+            assertEquals(text, Doubles.format(parse(text)));
+    }
+
+    @Test
+    void eachTextParsesToItsNumber() {
+        var random = new SplittableRandom(1);
+        for (int exponent = -1074; exponent <= Double.MAX_EXPONENT; exponent++) {
+            double power = Math.scalb(1.0, exponent);
+            for (double value : List.of(Math.nextDown(power), power, Math.nextUp(power),
+                    power * (1 + random.nextDouble())))
+                assertEquals(value, parse(Doubles.format(value)));
+        }
+    }
+
     @Test
     void printsLikeC() {
         for (var text : List.of("0", "-0", "inf", "-inf", "0.10000000000000001", "-1.5", "1e+17",
                 "99999999999999984", "0.0001", "1.0000000000000001e-05", "1700000000.1229999",
                 "4503599627370495.5", "1.7976931348623157e+308", "4.9406564584124654e-324"))
-            assertEquals(text, Doubles.format(parse(text), work));
+            assertEquals(text, Doubles.formatAllDigits(parse(text), work));
     }
 
     @Test
@@ -40,7 +61,7 @@ class DoublesTest {
     private void assertDigits(double value) {
         var nearest = new BigDecimal(value).round(new MathContext(17, RoundingMode.HALF_EVEN));
         assertEquals(nearest.stripTrailingZeros(),
-                new BigDecimal(Doubles.format(value, work)).stripTrailingZeros());
+                new BigDecimal(Doubles.formatAllDigits(value, work)).stripTrailingZeros());
     }
 
     @Test
