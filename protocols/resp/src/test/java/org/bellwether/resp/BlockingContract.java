@@ -15,8 +15,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// The behaviour of blocking commands, here and in Redis 7.0.15 alike.
+/// The behaviour of blocking commands, here and in Redis 7.4 alike.
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class BlockingContract {
@@ -275,21 +276,16 @@ abstract class BlockingContract {
     }
 
     @ParameterizedTest
-    @CsvSource({"DEL s, -UNBLOCKED the stream key no longer exists",
-            "SET s v, -UNBLOCKED the stream key no longer exists",
-            "FLUSHALL, -UNBLOCKED the stream key no longer exists",
-            "SWAPDB 0 1, -UNBLOCKED the stream key no longer exists",
-            "XGROUP DESTROY s g,"
-                    + " -NOGROUP the consumer group this client was blocked on no longer exists"})
-    void xreadgroup_failsWhenItsGroupGoes(String line, String error) throws Exception {
+    @ValueSource(strings = {"DEL s", "SET s v", "FLUSHALL", "SWAPDB 0 1", "XGROUP DESTROY s g"})
+    void xreadgroup_failsWhenItsGroupGoes(String line) throws Exception {
         client.say("XGROUP CREATE s g $ MKSTREAM");
         var waiter = block("XREADGROUP GROUP g one BLOCK 0 STREAMS s >");
         client.say(line);
-        assertReply(error, waiter);
-        assertReply(line.startsWith("SET")
+        var error = line.startsWith("SET")
                 ? WRONG_TYPE
-                : "-NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option",
-                waiter.line("XREADGROUP GROUP g one BLOCK 0 STREAMS s >"));
+                : "-NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option";
+        assertReply(error, waiter);
+        assertReply(error, waiter.line("XREADGROUP GROUP g one BLOCK 0 STREAMS s >"));
     }
 
     @Test

@@ -91,7 +91,7 @@ public final class CollectionHistory {
                 null;
             case Refusal.ConditionFailed _ -> CollectionModel.flag(false);
             case Refusal.Rejected(var error) when error
-                    .matches("(NOGROUP|BUSYGROUP|UNBLOCKED the stream key) .*") ->
+                    .matches("(NOGROUP|BUSYGROUP) .*") ->
                 CollectionModel.ERROR;
             default -> throw new IllegalArgumentException("a valid request is refused");
         };

@@ -49,10 +49,6 @@ import org.jspecify.annotations.Nullable;
 /// the leader performs a call only if its offer was made under the present security settings, to a
 /// node whose log had them. [WaitingPops] applies these settings before it accepts the offer.
 final class WaitQueues {
-    private static final String STREAM_IS_GONE = "UNBLOCKED the stream key no longer exists";
-    private static final String GROUP_IS_GONE = "NOGROUP the consumer group this client was"
-            + " blocked on no longer exists";
-
     private final WaitHost host;
     private final InvariantChecks checks;
     private final WaitTurn turn;
@@ -467,13 +463,9 @@ final class WaitQueues {
     /// Returns the outcome of a call whose key has changed while it waited, as Redis gives it; null if it continues to wait.
     private @Nullable Outcome afterWaiting(QueuedCall call, Refusal why) {
         var source = call.reservation().queue().source;
-        boolean isWrongType = Refusals.isWrongType(why);
-        if (source.group() != null && (isWrongType || Refusals.startsWith(why, "NOGROUP"))) {
-            return new Outcome.Refused(
-                    new Refusal.Rejected(supply.hasType(source) ? GROUP_IS_GONE : STREAM_IS_GONE));
-        }
+        if (source.group() != null) return new Outcome.Refused(why);
         // The target of a move must be a list.
-        return isWrongType && !(call.call.moves() && supply.hasType(source))
+        return Refusals.isWrongType(why) && !(call.call.moves() && supply.hasType(source))
                 ? null
                 : new Outcome.Refused(why);
     }
