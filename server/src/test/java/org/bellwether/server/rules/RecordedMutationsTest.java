@@ -15,9 +15,11 @@ import org.junit.jupiter.api.Test;
 /// A leader executes every command of the recorded log of version 4, and a replica replays its
 /// mutations. [#main] records those as the log of version 5.
 class RecordedMutationsTest {
-    /// Version 5 follows Redis 7.4 in these, and takes newer payloads; the differential tests compare them.
+    /// Later versions follow Redis 7.4 in these, and take newer payloads; the differential tests compare them.
     private static final Pattern CORRECTED = Pattern
-            .compile("(?i)XREAD|XSETID|XINFO|CLAIM|NOVALUES|RESTORE .*x0f.x00>");
+            .compile("(?i)XREAD|XSETID|XINFO|CLAIM|NOVALUES|RESTORE .*x0f.x00>"
+                    + "|[HSZ]SCAN|WITHSCORES|ZSCORE|ZPOPMIN|BIT(COUNT|POS)|describe "
+                    + "|(LPOS|B[LRZ]POP).* -?(inf|1e[14]00|9223372036854775)");
 
     private final RecordingLeader leader = new RecordingLeader();
     private int comparedOutcomes;

@@ -125,7 +125,8 @@ final class KeyReader {
         var shown = keyspace.shown(row);
         if (row == null || shown == null) return Result.Absent.ABSENT;
         return CollectionRow.isIn(row)
-                ? CollectionRow.decode(row.value()).describe(shown, treeBytes)
+                ? CollectionRow.decode(row.value()).describe(shown, treeBytes,
+                        keyspace.rulesVersion())
                 : new Result.Found(shown);
     }
 

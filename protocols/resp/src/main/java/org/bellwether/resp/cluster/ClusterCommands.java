@@ -92,11 +92,9 @@ public final class ClusterCommands {
                         .tips(NONDETERMINISTIC).cost(PER_NODE)
                         .immediate(inCluster(ClusterCommands::replicas))
                         .since("5.0.0", "Returns the replicas of a node, one per line."),
-                subcommand("shards", 2, ClusterCommands::shards).tips(NONDETERMINISTIC)
-                        .cost(PER_NODE)
+                topology("shards", ClusterCommands::shards)
                         .since("7.0.0", "Returns the nodes and slots of each shard."),
-                subcommand("slots", 2, ClusterCommands::slots).tips(NONDETERMINISTIC)
-                        .cost(PER_NODE)
+                topology("slots", ClusterCommands::slots)
                         .deprecated("7.0.0", "`CLUSTER SHARDS`")
                         .since("3.0.0", "Returns the nodes of each range of slots."));
     }
@@ -120,6 +118,11 @@ public final class ClusterCommands {
 
     private static CommandRow subcommand(String name, int arity, Action.Answer answer) {
         return subcommand(name, arity).immediate(inCluster(answer));
+    }
+
+    private static CommandRow topology(String name, Action.Answer answer) {
+        return CLUSTER.command("cluster|" + name, 2, LOADING, STALE).needs(AccessRequirement.LOGIN)
+                .immediate(inCluster(answer)).tips(NONDETERMINISTIC).cost(PER_NODE);
     }
 
     private static Action.Answer inCluster(Action.Answer answer) {

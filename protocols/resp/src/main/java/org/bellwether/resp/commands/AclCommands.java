@@ -59,7 +59,8 @@ final class AclCommands {
         return List.of(SERVER.command("acl", -2).subcommands(List.of(
                 forAll("cat", -2).immediate(AclCommands::categories)
                         .since(SINCE, "Returns the categories, or the commands of one."),
-                forAdmin("deluser", -3).cost(PER_USER).exclusive(AclCommands::deleteUsers)
+                forAdmin("deluser", -3).forAllNodes().cost(PER_USER)
+                        .exclusive(AclCommands::deleteUsers)
                         .since(SINCE, "Deletes users on all nodes."),
                 forAdmin("dryrun", -4).immediate(AclCommands::dryRun)
                         .since("7.0.0", "Returns whether a user may run a command."),
@@ -73,9 +74,9 @@ final class AclCommands {
                         .since(SINCE, "Fails, because there is no file of users."),
                 forAdmin("log", -2).immediate(AclCommands::log)
                         .since(SINCE, "Returns the latest refusals of this node."),
-                forAdmin("save", 2).immediate((_, _, out) -> out.ok())
+                forAdmin("save", 2).forAllNodes().immediate((_, _, out) -> out.ok())
                         .since(SINCE, "Has no effect, because every change is saved."),
-                forAdmin("setuser", -3).cost(PER_RULE).exclusive(AclCommands::setUser)
+                forAdmin("setuser", -3).forAllNodes().cost(PER_RULE).exclusive(AclCommands::setUser)
                         .since(SINCE, "Creates or changes a user on all nodes."),
                 forAdmin("users", 2).cost(PER_USER).immediate(AclCommands::names)
                         .since(SINCE, "Returns the names of all users."),

@@ -55,19 +55,18 @@ final class ClientCommands {
                                 .immediate(ClientCommands::noTouch)
                                 .since("7.2.0", "Sets whether reads count as uses for eviction."),
                         onAllNodes(all("pause", -3))
-                                .since("2.9.50",
+                                .since("3.0.0",
                                         "Holds back the commands of all clients, or their writes."),
                         onAllNodes(all("unpause", 2)).since("6.2.0", "Ends a pause."),
                         own("reads", -2).immediate(ClientCommands::reads).since("7.4.0",
                                 "Sets or returns the consistency of this connection's reads."),
                         own("reply", 3).immediate(ClientCommands::reply).since("3.2.0",
                                 "Sets whether this connection gets replies."),
-                        own("setinfo", 4)
-                                .tips("request_policy:all_nodes", "response_policy:all_succeeded")
+                        own("setinfo", 4).forAllNodes()
                                 .immediate(ClientCommands::setInfo)
                                 .since("7.2.0", "Sets the name and version of the client library."),
-                        own("setname", 3).immediate(ClientCommands::setName).since("2.6.9",
-                                "Sets the name of this connection."),
+                        own("setname", 3).forAllNodes().immediate(ClientCommands::setName)
+                                .since("2.6.9", "Sets the name of this connection."),
                         onAllNodes(all("unblock", -3))
                                 .cost("O(N) where N is the number of connections.")
                                 .since("5.0.0", "Ends the blocking command of a connection.")))

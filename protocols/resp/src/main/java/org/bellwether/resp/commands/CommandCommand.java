@@ -42,10 +42,10 @@ final class CommandCommand {
                 command("command|count", 2).since("2.8.13", "Returns the number of commands."),
                 command("command|docs", -2).tips(UNORDERED).cost(PER_COMMAND)
                         .since("7.0.0", "Returns the documentation of commands."),
-                command("command|getkeys", -4)
+                command("command|getkeys", -3)
                         .cost("O(N) where N is the number of arguments.")
                         .since("2.8.13", "Returns the keys among the arguments of a command."),
-                command("command|getkeysandflags", -4)
+                command("command|getkeysandflags", -3)
                         .cost("O(N) where N is the number of arguments.")
                         .since("7.0.0", "Like GETKEYS, with what the command does with each key."),
                 command("command|info", -2).tips(UNORDERED).cost(PER_COMMAND)

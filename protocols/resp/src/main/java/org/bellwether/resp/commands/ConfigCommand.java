@@ -68,12 +68,11 @@ final class ConfigCommand {
                 subcommand("get", -3).cost("O(N) where N is the number of parameters.")
                         .immediate(command::get)
                         .since("2.0.0", "Returns parameters."),
-                subcommand("resetstat", 2).immediate(ConfigCommand::resetStat)
+                subcommand("resetstat", 2).forAllNodes().immediate(ConfigCommand::resetStat)
                         .since("2.0.0", "Resets the counters of `INFO`."),
-                subcommand("rewrite", 2).immediate((_, _, out) -> out.ok())
+                subcommand("rewrite", 2).forAllNodes().immediate((_, _, out) -> out.ok())
                         .since("2.8.0", "Has no effect, because every change is saved."),
-                subcommand("set", -4)
-                        .tips("request_policy:all_nodes", "response_policy:all_succeeded")
+                subcommand("set", -4).forAllNodes()
                         .cost("O(N) where N is the number of parameters.")
                         .exclusive(command::set, command::setInTransaction)
                         .since("2.0.0", "Changes settings of the cluster.")))

@@ -57,6 +57,7 @@ final class ConnectionCommands {
                 command("quit", -1, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
                         .with(Trait.WHILE_SUBSCRIBED, Trait.NEVER_QUEUED)
                         .immediate(ConnectionCommands::quit)
+                        .deprecated("7.2.0", "just closing the connection")
                         .since("1.0.0", "Closes the connection."),
                 command("reset", 1, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
                         .with(Trait.WHILE_SUBSCRIBED, Trait.NEVER_QUEUED)

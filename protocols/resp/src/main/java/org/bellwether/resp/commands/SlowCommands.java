@@ -39,7 +39,7 @@ final class SlowCommands {
                                 .since("2.8.13", "Returns the seconds with a slow command."),
                         report("latest", 2).immediate(SlowCommands::latest)
                                 .since("2.8.13", "Returns the last second with a slow command."),
-                        latency("reset", -2).tips(ALL_NODES, ALL_SUCCEEDED)
+                        latency("reset", -2).tips(ALL_NODES, "response_policy:agg_sum")
                                 .immediate(SlowCommands::resetSpikes)
                                 .since("2.8.13", "Forgets the seconds with a slow command.")))
                         .help("2.8.13")

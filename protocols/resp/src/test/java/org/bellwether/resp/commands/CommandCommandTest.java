@@ -169,7 +169,7 @@ public class CommandCommandTest {
             "object encoding k, *1 $1 k", "nope x, -ERR Invalid command specified",
             "client nope, -ERR Invalid command specified",
             "client id, -ERR The command has no key arguments",
-            "ping, -ERR wrong number of arguments for 'command|getkeys' command",
+            "ping, -ERR The command has no key arguments",
             "get a b, -ERR Invalid number of arguments specified for command"})
     void getKeys(String command, String reply) {
         assertEquals(reply.startsWith("-") ? reply + "\r\n" : reply.replace(" ", "\r\n") + "\r\n",

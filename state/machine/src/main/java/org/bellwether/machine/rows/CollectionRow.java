@@ -10,6 +10,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.TreeBytes;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The value in the row of a key that holds a collection; see `docs/formats.md`. Such a row has a negative
@@ -22,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// @param treeBytes null for one block, for a string, and in a row from before version 10
 public record CollectionRow(ValueType type, Block root, boolean isLarge, long timer,
         int lengthBits, long[] numbers, @Nullable TreeBytes treeBytes) {
+    /// Redis's default for `set-max-listpack-entries`.
+    public static final int LISTPACK_MEMBERS_MAX = 128;
+
+    /// About Redis's defaults for `set-max-listpack-value` and `list-max-listpack-size`.
+    private static final int LISTPACK_LENGTH_BITS_MAX = 6;
+    private static final int LISTPACK_LIST_BYTES_MAX = 8 * 1024;
     private static final List<ValueType> TYPES = List.of(ValueType.values());
     private static final long[] NO_NUMBERS = {};
     private static final int LARGE = 1;
@@ -122,12 +129,24 @@ public record CollectionRow(ValueType type, Block root, boolean isLarge, long ti
                 : TreeBytes.sample(root, blocks).bytes();
     }
 
-    /// @param history   see `Keyspace.shown`
+    /// Whether Redis would have a list or a set of texts in its compact encoding. No flag records that.
+    private boolean fitsListpack() {
+        if (type == ValueType.LIST) return estimatedBytes() <= LISTPACK_LIST_BYTES_MAX;
+        return type == ValueType.SET && isLarge && root.size() <= LISTPACK_MEMBERS_MAX
+                && lengthBits <= LISTPACK_LENGTH_BITS_MAX;
+    }
+
     /// @param measure measures or estimates the blocks; not called for a string
-    public Result.Described describe(Versioned history, ToLongFunction<CollectionRow> measure) {
-        return new Result.Described(history, type.redisName(), type.encoding(isLarge),
-                type == ValueType.STRING
-                        ? numbers[StringPieces.LENGTH]
-                        : measure.applyAsLong(this));
+    public long measuredBy(ToLongFunction<CollectionRow> measure) {
+        return type == ValueType.STRING ? numbers[StringPieces.LENGTH] : measure.applyAsLong(this);
+    }
+
+    /// @param history see `Keyspace.shown`
+    /// @param measure see [#measuredBy]
+    public Result.Described describe(Versioned history, ToLongFunction<CollectionRow> measure,
+            int rulesVersion) {
+        boolean isListpack = rulesVersion > RulesVersion.V4 && fitsListpack();
+        return new Result.Described(history, type.redisName(),
+                isListpack ? "listpack" : type.encoding(isLarge), measuredBy(measure));
     }
 }

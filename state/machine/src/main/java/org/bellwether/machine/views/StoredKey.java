@@ -36,7 +36,7 @@ public record StoredKey(KeySize size, Revision modified, long deadline, boolean 
         if (CollectionRow.isIn(row)) {
             var collection = CollectionRow.decode(row.value());
             type = collection.type();
-            bytes = collection.describe(row, treeBytes).bytes();
+            bytes = collection.measuredBy(treeBytes);
         }
         return new StoredKey(new KeySize(database, key, type.redisName(),
                 RowTotals.ROW_BYTES + key.length() + bytes), row.modified(), row.expires(),

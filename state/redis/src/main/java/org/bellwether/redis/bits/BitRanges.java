@@ -7,7 +7,7 @@ import org.bellwether.machine.scope.StringValue;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
 
-/// `BITCOUNT` and `BITPOS`. As in Redis 7.0, they check their range only if the key exists.
+/// `BITCOUNT` and `BITPOS`. In version 4 of the rules, they check their range only if it is used.
 final class BitRanges {
     private static final long PIECE_BITS = (long) StringPieces.PIECE_BYTES * Byte.SIZE;
 
@@ -21,6 +21,7 @@ final class BitRanges {
     /// A range as the client gives it: both ends are included, and negative ones count from the string's end.
     private record Bounds(long start, long end, int unitBits) {
         static final Bounds WHOLE = new Bounds(0, -1, Byte.SIZE);
+        static final Bounds NONE = new Bounds(1, 0, Byte.SIZE);
 
         Range in(StringValue value) {
             long units = (long) value.length() * Byte.SIZE / unitBits;
@@ -33,20 +34,23 @@ final class BitRanges {
     private BitRanges() {}
 
     static void count(Invocation call) {
+        if (!call.isReplayOfVersion4()) countedBounds(call, true);
         var value = StringValue.find(call, call.key(1));
         call.reply().integer(value == null ? 0 : countOnes(call, value));
     }
 
-    private static long countOnes(Invocation call, StringValue value) {
+    private static Bounds countedBounds(Invocation call, boolean checksAll) {
         if (call.count() == 3 || call.count() > 5) throw CommandError.syntax();
-        var bounds = Bounds.WHOLE;
-        if (call.count() > 2) {
-            long start = call.integer(2);
-            long end = call.integer(3);
-            if (start < 0 && start > end) return 0;
-            bounds = new Bounds(start, end, unitBits(call, 4));
-        }
-        var range = bounds.in(value);
+        if (call.count() == 2) return Bounds.WHOLE;
+        long start = call.integer(2);
+        long end = call.integer(3);
+        return start < 0 && start > end && !checksAll
+                ? Bounds.NONE
+                : new Bounds(start, end, unitBits(call, 4));
+    }
+
+    private static long countOnes(Invocation call, StringValue value) {
+        var range = countedBounds(call, false).in(value);
         long ones = 0;
         for (long at = range.from; at < range.to; at = endOfPiece(at)) {
             var words = matches(call, value, new Range(at, range.to), true);
@@ -59,20 +63,25 @@ final class BitRanges {
     static void position(Invocation call) {
         long bit = call.integer(2);
         if (bit != 0 && bit != 1) throw new CommandError("ERR The bit argument must be 1 or 0.");
+        if (!call.isReplayOfVersion4()) searchedBounds(call);
         var value = StringValue.find(call, call.key(1));
         if (value == null) {
             call.reply().integer(bit == 1 ? -1 : 0);
             return;
         }
-        if (call.count() > 6) throw CommandError.syntax();
-        long start = call.count() > 3 ? call.integer(3) : 0;
-        int unitBits = unitBits(call, 5);
         boolean hasEnd = call.count() > 4;
-        var range = new Bounds(start, hasEnd ? call.integer(4) : -1, unitBits).in(value);
+        var range = searchedBounds(call).in(value);
         long found = find(call, value, range, bit == 1);
         // Without an end, the string counts as followed by zeros.
         boolean isBehindEnd = found < 0 && bit == 0 && !hasEnd && !range.isEmpty();
         call.reply().integer(isBehindEnd ? range.to : found);
+    }
+
+    private static Bounds searchedBounds(Invocation call) {
+        if (call.count() > 6) throw CommandError.syntax();
+        long start = call.count() > 3 ? call.integer(3) : 0;
+        int unitBits = unitBits(call, 5);
+        return new Bounds(start, call.count() > 4 ? call.integer(4) : -1, unitBits);
     }
 
     /// Returns the offset of the first such bit, or -1.

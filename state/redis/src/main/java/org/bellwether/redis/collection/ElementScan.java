@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.bellwether.machine.number.Integers;
+import org.bellwether.machine.rows.CollectionRow;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.StoredCollection;
 import org.bellwether.machine.tree.Element;
@@ -56,16 +57,26 @@ public final class ElementScan {
         }
         var scan = new ElementScan(call, collection, cursor);
         scan.parseOptions();
+        // Redis returns a small set whole, and programs forget to follow the cursor.
+        if (type == ValueType.SET && !call.isReplayOfVersion4()
+                && collection.tree().size() <= CollectionRow.LISTPACK_MEMBERS_MAX)
+            scan.count = CollectionRow.LISTPACK_MEMBERS_MAX;
         return scan;
     }
 
-    /// Accepts what C's `strtoul` does: also a sign, and no text at all.
+    /// Accepts what Redis does: also leading spaces and a sign, but no plain negative number.
     private static long parseCursor(Invocation call) {
         call.work().add(call.raw(2).length / MATCH_STEP_BYTES);
         var text = call.text(2);
         int end = text.indexOf(0);
         if (end >= 0) text = text.substring(0, end);
-        if (text.isEmpty()) return 0;
+        if (call.isReplayOfVersion4()) {
+            if (text.isEmpty()) return 0;
+        } else {
+            var plain = text.startsWith("-") ? Integers.parse(call.raw(2)) : null;
+            if (plain != null) throw new CommandError("ERR invalid cursor");
+            text = text.stripLeading();
+        }
         boolean isNegative = text.startsWith("-") && !text.startsWith("-+");
         try {
             long number = Long.parseUnsignedLong(isNegative ? text.substring(1) : text);

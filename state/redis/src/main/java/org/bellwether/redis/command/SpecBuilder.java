@@ -113,6 +113,11 @@ public abstract class SpecBuilder<B extends SpecBuilder<B>> {
         return self();
     }
 
+    /// Adds the [#tips] with which a cluster client sends the command to every node.
+    public B forAllNodes() {
+        return tips("request_policy:all_nodes", "response_policy:all_succeeded");
+    }
+
     /// Sets the time complexity; the default is constant time.
     public B cost(String time) {
         cost = time;

@@ -59,7 +59,7 @@ final class ListSearches {
     }
 
     static void lrem(Invocation call) {
-        long count = call.integer(2);
+        long count = signedCount(call, 2);
         var list = ListCommands.find(call, 1);
         if (list == null) {
             call.reply().integer(0);
@@ -72,6 +72,14 @@ final class ListSearches {
                 : removeWithNotes(call, list, start, wanted);
         if (removed > 0) call.keys().announce(call.key(1), "lrem");
         call.reply().integer(removed);
+    }
+
+    /// Parses a number whose sign is the direction of a search.
+    private static long signedCount(Invocation call, int index) {
+        long count = call.integer(index);
+        if (count != Long.MIN_VALUE || call.isReplayOfVersion4()) return count;
+        throw new CommandError("ERR value is out of range, value must between " + -Long.MAX_VALUE
+                + " and " + Long.MAX_VALUE);
     }
 
     /// The work of the `LREM`s before this one, in the same entry and the same list.
@@ -120,7 +128,7 @@ final class ListSearches {
         for (int i = 3; i < call.count(); i += 2) {
             if (i + 1 == call.count()) throw CommandError.syntax();
             if (call.is(i, "rank")) {
-                rank = call.integer(i + 1);
+                rank = signedCount(call, i + 1);
                 if (rank == 0) throw new CommandError(ZERO_RANK);
             } else if (call.is(i, "count")) {
                 count = call.integer(i + 1, 0, Long.MAX_VALUE, "ERR COUNT can't be negative");

@@ -7,7 +7,6 @@ import static org.bellwether.redis.command.Family.SET;
 import static org.bellwether.redis.command.KeyFlag.ACCESS;
 import static org.bellwether.redis.command.KeyFlag.OW;
 import static org.bellwether.redis.command.KeyFlag.RO;
-import static org.bellwether.redis.command.KeyFlag.RW;
 import static org.bellwether.redis.command.KeyFlag.UPDATE;
 
 import java.util.ArrayList;
@@ -44,7 +43,7 @@ public final class SetAlgebraCommands {
                         .tips("nondeterministic_output_order").linearIn("members of all sets")
                         .handledBy(call -> reply(call, difference(call, sets(call, 1))))
                         .since("1.0.0", "Returns the members that only the first set has."),
-                SET.command("sinterstore", -3, WRITE, DENYOOM).key(RW, UPDATE)
+                SET.command("sinterstore", -3, WRITE, DENYOOM).key(OW, UPDATE)
                         .keyRange(2, -1, RO, ACCESS).cost(INTERSECTION)
                         .handledBy(call -> store(call, intersection(call, sets(call, 2)), false))
                         .since("1.0.0", "Stores the result of SINTER."),

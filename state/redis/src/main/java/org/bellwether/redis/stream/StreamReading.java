@@ -59,6 +59,14 @@ final class StreamReading {
                 || call.reply().pendingBytes() > Limits.ANSWER_BYTES_MAX / 2;
     }
 
+    private CommandError unbalanced() {
+        boolean isOld = call.isReplayOfVersion4();
+        return new CommandError(
+                "ERR Unbalanced %s list of streams: for each stream key an ID or '%s' must be specified."
+                        .formatted(isOld ? "XREAD" : "'" + call.name() + "'",
+                                isForGroup && !isOld ? ">" : "$"));
+    }
+
     private void parseOptions() {
         for (int i = 1; i < call.count() && firstKeyAt == 0; i++) {
             int left = call.count() - i - 1;
@@ -71,11 +79,7 @@ final class StreamReading {
                 long count = call.integer(++i);
                 countMax = count > 0 ? count : Long.MAX_VALUE;
             } else if (call.is(i, "streams") && left > 0) {
-                if (left % 2 != 0) {
-                    throw new CommandError(
-                            "ERR Unbalanced XREAD list of streams: for each stream key"
-                                    + " an ID or '$' must be specified.");
-                }
+                if (left % 2 != 0) throw unbalanced();
                 firstKeyAt = i + 1;
             } else if (call.is(i, "group") && left >= 2) {
                 requireGroupCommand("GROUP");

@@ -82,19 +82,21 @@ public final class StringSetCommands {
                         .plannedBy(StringSetCommands::msetex)
                         .since("8.4.0", "Sets several keys atomically, with one expiry time."),
                 STRING.command("msetnx", -3, WRITE, DENYOOM).keysEvery(2, OW, INSERT)
-                        .tips("request_policy:multi_shard", "response_policy:agg_min")
                         .cost("O(N) where N is the number of keys.")
                         .plannedBy(StringSetCommands::msetnx)
                         .since("1.0.1", "Sets several keys atomically if none of them exists."),
                 STRING.command("psetex", 4, WRITE, DENYOOM).key(OW, UPDATE)
                         .plannedBy(StringSetCommands::psetex)
+                        .deprecated("2.6.12", "`SET` with the `PX` argument")
                         .since("2.6.0", "Sets a value that expires after some milliseconds."),
                 SET,
                 STRING.command("setex", 4, WRITE, DENYOOM).key(OW, UPDATE)
                         .plannedBy(StringSetCommands::setex)
+                        .deprecated("2.6.12", "`SET` with the `EX` argument")
                         .since("2.0.0", "Sets a value that expires after some seconds."),
                 STRING.command("setnx", 3, WRITE, DENYOOM, FAST).key(OW, INSERT)
                         .plannedBy(StringSetCommands::setnx)
+                        .deprecated("2.6.12", "`SET` with the `NX` argument")
                         .since("1.0.0", "Sets a value if the key does not exist."));
     }
 
