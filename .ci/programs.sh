@@ -70,7 +70,7 @@ unpack_job_libraries() { # INTERPRETER...
     TEST_JOB_LIBRARIES="$(build/job-libraries "$@")" && export TEST_JOB_LIBRARIES
 }
 
-# Tests compare replies with those of Debian's Redis and etcd, so other versions must not precede them.
+# Tests import from Debian's Redis, and compare replies with those of its etcd, so other versions must not precede them.
 prefer_debian_programs() {
     mkdir -p "$programs/debian" &&
         ln -sf /usr/bin/{redis-server,redis-cli,redis-benchmark,etcd,etcdctl} "$programs/debian" &&

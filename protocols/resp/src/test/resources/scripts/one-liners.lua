@@ -58,7 +58,6 @@ error()
 error(5)
 error(true)
 error({err=5})
-error({err='a\nb\n'})
 error('a\0b')
 return 1 +
 x = 1
@@ -116,7 +115,8 @@ redis.set_repl()
 redis.set_repl(9)
 return {redis.replicate_commands(), redis.breakpoint(), redis.set_repl(redis.REPL_ALL)}
 return {redis.REPL_NONE,redis.REPL_AOF,redis.REPL_SLAVE,redis.REPL_REPLICA,redis.LOG_WARNING}
-local t = {} for k in pairs(redis) do t[#t + 1] = k end table.sort(t) return t
+local t = {} for k in pairs(redis) do t[#t + 1] = not (k:find('^VALKEY') or k == 'SERVER_NAME') and k or nil end table.sort(t) return t
 return {redis.acl_check_cmd('get'), redis.acl_check_cmd('get','a')}
 return redis.acl_check_cmd()
 return redis.acl_check_cmd('nosuch')
+local t = {} for i, n in ipairs({0/0, 1/0, 1/(-1/0), 1e17, 2^62, 2^63, 1e21, 1e-5, 1767225600.123, 1/3e9}) do t[i] = {redis.call('echo', n), {double = n}} end return t

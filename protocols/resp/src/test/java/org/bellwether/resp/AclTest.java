@@ -286,7 +286,7 @@ class AclTest extends NodeFixture {
             requests.addAll(CommandPermissionsTest
                     .split(Objects.requireNonNull(CommandPermissionsTest.REQUESTS.get(needed))));
         }
-        // Redis 7.0 lacks the first seven. `GETEX` without an option only reads here, and `WATCH` needs no category.
+        // Redis 7.4 lacks the first seven. `GETEX` without an option only reads here, and `WATCH` needs no category.
         requests.removeIf(each -> each
                 .matches(
                         "delex.*|delifeq.*|.*ifeq.*|msetex.*|digest.*|increx.*|object revision.*|getex k|watch.*"));

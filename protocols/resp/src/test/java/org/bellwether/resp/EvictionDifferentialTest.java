@@ -81,7 +81,7 @@ class EvictionDifferentialTest {
     void theSameClassesOfKeysSurvive(String policy, @TempDir Path dir) throws Exception {
         assumeTrue(RealRedis.hasVersion8() || !policy.endsWith("lrm"), "Redis 7 has no LRM");
         try (var redis = new RealRedis(dir,
-                Objects.requireNonNullElse(RealRedis.version8(), "redis-server"));
+                Objects.requireNonNullElse(RealRedis.version8(), RealRedis.version7()));
                 var node = new RealNode(Files.createDirectory(dir.resolve("node")));
                 var theirs = new CacheClient(redis.connect());
                 var ours = new CacheClient(node.connect())) {

@@ -7,12 +7,11 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/// Marks an integration test that compares a node with a [RealRedis]. Other versions than 7.0 have
-/// other commands and replies, so the test is skipped with them.
+/// Marks an integration test that compares a node with a [RealRedis] of version 7.4.
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("integration")
 @EnabledIf(value = "org.bellwether.resp.RealRedis#hasVersion7",
-        disabledReason = "the first redis-server on the PATH must have version 7.0")
+        disabledReason = "TEST_REDIS_7 does not name a redis-server 7.4")
 public @interface NeedsRedis {
 }

@@ -73,7 +73,7 @@ final class Pipeline {
     }
 
     private void command(List<String> command) {
-        // Redis 7.0 writes a message to the client itself into the reply to `EXEC`, a known difference.
+        // Redis writes a message to the client itself into the reply to `EXEC`, a known difference.
         if (transacting && command.getFirst().equalsIgnoreCase("publish") && command.size() > 1
                 && channels.contains(command.get(1)))
             return;

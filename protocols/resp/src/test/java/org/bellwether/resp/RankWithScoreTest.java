@@ -9,7 +9,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// `WITHSCORE` is newer than Redis 7.0, with which other tests compare.
 @Timeout(120)
 class RankWithScoreTest {
     private RealNode node;

@@ -4,19 +4,22 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Address;
 import org.bellwether.transport.Ports;
 import org.jspecify.annotations.Nullable;
 
-/// A `redis-server` from the `PATH` with one database and without persistence.
+/// A `redis-server` without persistence.
 public final class RealRedis implements AutoCloseable {
     private final Process process;
     final Address address;
 
+    /// Starts Redis 7.4, the version that a node reports.
+    ///
     /// @param dir for its log
     public RealRedis(Path dir) throws IOException {
-        this(dir, "redis-server");
+        this(dir, Objects.requireNonNull(version7(), "TEST_REDIS_7"));
     }
 
     public RealRedis(Path dir, String program) throws IOException {
@@ -41,13 +44,15 @@ public final class RealRedis implements AutoCloseable {
         return version8() != null;
     }
 
+    /// Returns the program of Redis 7.4, which the variable `TEST_REDIS_7` names; null without it.
+    /// `.ci/run` installs it.
+    public static @Nullable String version7() {
+        return System.getenv("TEST_REDIS_7");
+    }
+
     /// The condition of [NeedsRedis].
     public static boolean hasVersion7() {
-        try (var output = new ProcessBuilder("redis-server", "--version").start().inputReader()) {
-            return output.lines().anyMatch(line -> line.contains(" v=7.0."));
-        } catch (IOException missing) {
-            return false;
-        }
+        return version7() != null;
     }
 
     private boolean isListening() throws IOException {

@@ -1,6 +1,7 @@
 package org.bellwether.resp;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compares replies with those of a real Redis, if one is installed. `docs/redis-compatibility.md` lists the accepted
@@ -35,16 +37,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RealRedisTest {
-    /// Commands that are newer than Redis 7.0, the version of Debian 12, or our own.
-    private static final Set<String> NOT_IN_REDIS_7_0 = Set.of("client|no-touch",
-            "client|reads", "client|setinfo", "delex", "delifeq", "waitaof", "hexpire",
-            "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire", "hpexpireat",
-            "hpexpiretime", "hpttl", "hsetex", "httl", "cluster|myshardid", "digest", "increx",
-            "msetex", "object|revision",
+    /// Commands that are newer than Redis 7.4, or our own.
+    private static final Set<String> NOT_IN_REDIS_7_4 = Set.of("client|reads", "delex", "delifeq",
+            "hgetdel", "hgetex", "hsetex", "digest", "increx", "msetex", "object|revision",
             "xackdel", "xcfgset", "xdelex", "xidmprecord", "xnack", "xrestore");
     private static final String OF_OTHER_PROGRAMS = "(sentinel|import)(\\|.*)?";
-    /// Scripts can call them since Redis 7.2.
-    private static final String NOT_IN_SCRIPTS_OF_7_0 = "bl(pop|move)|brpop(lpush)?|bzpopm(in|ax)|wait";
     /// Redis explains the flags of their keys in prose, which clients do not use.
     private static final Set<String> WITHOUT_NOTES = Set.of("bitfield", "pfcount", "sort",
             "sort_ro", "xadd");
@@ -72,11 +69,11 @@ class RealRedisTest {
     /// Ignores the subcommands that only Redis has, and the random order of its tables.
     @Test
     void infoOfEveryCommand() throws IOException {
-        int compared = 0;
+        var checks = new ArrayList<Executable>();
         for (var command : CommandTableTest.everything()) {
             var name = command.name();
             // With one shard, a sharded channel needs no slot.
-            if (NOT_IN_REDIS_7_0.contains(name)
+            if (NOT_IN_REDIS_7_4.contains(name)
                     || name.matches(OF_OTHER_PROGRAMS + "|s(publish|subscribe|unsubscribe)"))
                 continue;
             var theirs = withOurSubcommands(say("COMMAND", "INFO", name), command);
@@ -84,13 +81,18 @@ class RealRedisTest {
                     command);
             if (WITHOUT_NOTES.contains(name))
                 theirs = theirs.replaceAll("notes, .*?, flags", "flags");
-            if (name.matches(NOT_IN_SCRIPTS_OF_7_0)) theirs = theirs.replace(", +noscript", "");
-            // `WITHSCORE` is newer than Redis 7.0.
-            if (name.matches("z(rev)?rank")) theirs = theirs.replaceFirst("rank, 3,", "rank, -3,");
-            assertEquals(theirs, ours, name);
-            compared++;
+            // Redis 8 has dropped this flag.
+            if (name.matches("hp?expire(at)?")) theirs = theirs.replace(", +denyoom", "");
+            // Users with `-@blocking` may send these here.
+            if (name.startsWith("wait")) theirs = theirs.replaceAll(", \\+@?blocking", "");
+            checks.add(equality(theirs, ours, name));
         }
-        assertTrue(compared > 100, "only " + compared);
+        assertTrue(checks.size() > 100, "only " + checks.size());
+        assertAll(checks);
+    }
+
+    private static Executable equality(Object theirs, Object ours, String what) {
+        return () -> assertEquals(theirs, ours, what);
     }
 
     @Test
@@ -112,7 +114,7 @@ class RealRedisTest {
         var info = (List<?>) ((List<?>) reply).getFirst();
         var text = new ArrayList<Object>(info.subList(0, 9));
         ((List<?>) info.get(9)).stream().filter(each -> each instanceof List<?> row
-                && !NOT_IN_REDIS_7_0.contains(row.getFirst())
+                && !NOT_IN_REDIS_7_4.contains(row.getFirst())
                 && command.subcommands().list().stream()
                         .anyMatch(own -> own.name().equals(row.getFirst())))
                 .map(Object::toString).sorted(Comparator.naturalOrder()).forEach(text::add);
@@ -121,18 +123,20 @@ class RealRedisTest {
 
     @Test
     void docsOfEveryCommandAgreeOnFacts() throws IOException {
+        var checks = new ArrayList<Executable>();
         for (var command : CommandTableTest.everything()) {
             var name = command.name();
-            if (NOT_IN_REDIS_7_0.contains(name) || name.matches(OF_OTHER_PROGRAMS)) continue;
+            if (NOT_IN_REDIS_7_4.contains(name) || name.matches(OF_OTHER_PROGRAMS)) continue;
             for (var field : List.of("since", "group", "doc_flags", "deprecated_since",
                     "replaced_by")) {
                 // Only Redis hides this command from its help.
                 if (name.equals("replconf") && field.equals("doc_flags")) continue;
-                assertEquals(field(say("COMMAND", "DOCS", name), field),
+                checks.add(equality(field(say("COMMAND", "DOCS", name), field),
                         field(CommandCommandTest.read(true, "COMMAND DOCS " + name), field),
-                        name + " " + field);
+                        name + " " + field));
             }
         }
+        assertAll(checks);
     }
 
     private static Object field(Object reply, String name) {

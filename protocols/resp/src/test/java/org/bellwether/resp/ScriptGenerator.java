@@ -41,7 +41,7 @@ final class ScriptGenerator {
         for (int left = random.nextInt(4); left > 0; left--) {
             script.append(switch (random.nextInt(16)) {
                 case 0, 1 -> "redis.setresp(3)";
-                case 2 -> "if " + expression(1) + " then error(" + any(SCALARS) + ") end";
+                case 2 -> "if " + expression(1) + " then error(" + errorValue() + ") end";
                 case 3, 4 -> "seen[#seen + 1] = {pcall(redis.call," + command() + ")}";
                 default -> "seen[#seen + 1] = " + call();
             }).append('\n');
@@ -78,5 +78,10 @@ final class ScriptGenerator {
                     case "V" -> "(" + any(random.nextInt(30) == 0 ? ODD_VALUES : SCALARS) + ")";
                     default -> expression(depth);
                 }));
+    }
+
+    /// Redis 7.4 copies the line ends of an error into its reply, which breaks the protocol.
+    private String errorValue() {
+        return any(SCALARS).replace("\\r\\n", "");
     }
 }

@@ -291,6 +291,11 @@ class ScriptsTest extends NodeFixture {
     }
 
     @Test
+    void lineEndsInAnErrorBecomeSpaces() throws Exception {
+        assertStartsWith("-a b  script: ", client.eval("error({err='a\\nb\\n'})"));
+    }
+
+    @Test
     void scriptsAndLibrariesOfValkeyUseTheNameServer() throws Exception {
         assertEquals(List.of("+OK", 1L, "valkey", "9.0.0", 0x090000L), client.call("EVAL", """
                 return {server.call('set', 'k', 'v'), server == redis, server.SERVER_NAME,

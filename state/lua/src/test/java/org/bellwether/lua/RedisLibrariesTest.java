@@ -14,21 +14,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compares `cjson`, `cmsgpack`, `struct`, `bit` and `math.random` with those of Redis 7.0.
+/// Compares `cjson`, `cmsgpack`, `struct`, `bit` and `math.random` with those of Redis 7.4.
 @Tag("integration")
 class RedisLibrariesTest {
     @Test
     void generatedCallsGiveTheSameResults(@TempDir Path directory) throws Exception {
-        assumeTrue(LuaTestHost.isInstalled("redis-server"), "redis-server is not installed");
+        String server = System.getenv("TEST_REDIS_7");
+        assumeTrue(server != null, "TEST_REDIS_7 does not name a redis-server 7.4");
         List<String> programs = new TextGrammar(LuaTestHost.seededRandom("Redis's libraries"),
                 LuaGrammars.REDIS_CALLS)
                 .generate(LuaGrammars.CALL_PROGRAM, 10 * LuaTestHost.PROGRAMS);
         int port = freePort();
-        Process redis = new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--port",
+        Process redis = new ProcessBuilder(server, "--bind", "127.0.0.1", "--port",
                 Integer.toString(port), "--save", "", "--dir", directory.toString()).start();
         try (var log = redis.inputReader(ISO_8859_1)) {
-            var version = log.lines().filter(line -> line.contains(" version=")).findFirst();
-            assumeTrue(version.orElseThrow().contains("=7.0."), "redis-server is not version 7.0");
             assertTrue(log.lines().anyMatch(line -> line.contains("Ready to accept")));
             new LuaTestHost().compare(programs,
                     evaluate(port, LuaTestHost.batch(programs) + "return results"));

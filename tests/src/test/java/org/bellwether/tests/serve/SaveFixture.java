@@ -11,6 +11,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.resp.RealRedis;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
@@ -52,7 +53,7 @@ abstract class SaveFixture {
     }
 
     BellProcess startRedis(Path dir, String usesAof) {
-        return BellProcess.startAs(List.of("redis-server"), "--bind", "127.0.0.1", "--port",
+        return BellProcess.startAs(List.of(RealRedis.version7()), "--bind", "127.0.0.1", "--port",
                 "" + (port + 3), "--dir", dir.toString(), "--appendonly", usesAof, "--save", "");
     }
 

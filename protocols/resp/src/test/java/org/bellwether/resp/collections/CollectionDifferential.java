@@ -50,7 +50,7 @@ abstract class CollectionDifferential {
             "OBJECT ENCODING %s", "RENAME %s k3", "COPY %s k2 REPLACE", "EXPIRE %s %d",
             "PERSIST %s", "SET k3 text", "GET %s", "MGET %s k2", "DBSIZE");
 
-    /// Whether the test compares the node with Redis 8.8. Otherwise it is Redis 7.0.
+    /// Whether the test compares the node with Redis 8.8. Otherwise it is Redis 7.4.
     boolean isRecent;
     /// Clients of Redis and of the node, for further tests of the subclass.
     RespClient theirs;
@@ -91,9 +91,6 @@ abstract class CollectionDifferential {
     List<String> adjusted(List<String> request) {
         return request;
     }
-
-    /// Runs before each request that is compared.
-    void prepare(List<String> request) throws IOException {}
 
     /// Whether two replies that are not equal differ only by chance, time, an undefined order or a documented difference.
     boolean areAlike(List<String> request, Object theirReply, Object ourReply) throws IOException {
@@ -158,7 +155,8 @@ abstract class CollectionDifferential {
 
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
-        var redis = open(new RealRedis(dir, isRecent ? RealRedis.version8() : "redis-server"));
+        var redis = open(
+                new RealRedis(dir, isRecent ? RealRedis.version8() : RealRedis.version7()));
         var node = open(new RealNode());
         theirs = open(redis.connect());
         ours = open(node.connect());
@@ -243,22 +241,31 @@ abstract class CollectionDifferential {
     }
 
     private @Nullable String compare(List<String> request) throws IOException {
-        prepare(request);
         var ourReply = ask(ours, request);
 
         var theirReply = ask(theirs, request);
         said.add(String.join(" ", request) + "  =>  " + theirReply);
         if (!theirReply.equals(ourReply) && !areAlike(request, theirReply, ourReply)
-                && !(isRecent && ReleasedReplies.explain(request, theirReply, ourReply)))
+                && !isOtherError(request, theirReply, ourReply))
             return difference(theirReply, ourReply);
-        if (!(theirReply instanceof String error && error.matches("-[A-Z].*")))
-            noteSuccess(request);
+        if (!isError(theirReply)) noteSuccess(request);
         var theirNews = events(theirs, theirEvents);
         var ourNews = events(ours, ourEvents);
         return theirNews.equals(ourNews)
                 || isRecent && sorted(theirNews, 1).equals(sorted(ourNews, 1))
                         ? null
                         : difference(theirNews, ourNews);
+    }
+
+    /// Errors are those of the version that has a command's whole syntax. Other versions have other
+    /// texts, or report another of several mistakes.
+    private boolean isOtherError(List<String> request, Object theirReply, Object ourReply) {
+        return isError(theirReply) && isError(ourReply)
+                && isRecent != request.getFirst().matches("hp?expire(at)?");
+    }
+
+    static boolean isError(Object reply) {
+        return reply instanceof String text && text.matches("(?s)-[A-Z].*");
     }
 
     /// Sends a request that could block inside a transaction, where it does not.

@@ -101,7 +101,7 @@ record DocumentedCommand(String name, String group, List<Parameter> parameters) 
                 }
                 case "block" -> parameter.parts.forEach(this::add);
                 case "oneof" -> add(parameter.parts.get(random.nextInt(parameter.parts.size())));
-                default -> words.add(parameter.name.equals("numkeys")
+                default -> words.add(parameter.name.matches("numkeys|numfields")
                         ? Integer.toString(repeats)
                         : values.of(command, parameter));
             }

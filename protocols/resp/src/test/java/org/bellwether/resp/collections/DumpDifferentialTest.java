@@ -64,12 +64,13 @@ class DumpDifferentialTest extends CollectionDifferential {
         };
     }
 
-    /// The encodings of collections differ; the other tests compare their elements.
+    /// A node writes the format of Redis 7.0, which more servers load. The other tests compare the values.
     @Override
     boolean areAlike(List<String> request, Object theirReply, Object ourReply) {
         return request.getFirst().equals("dump") && theirReply instanceof String dump
-                && dump.charAt(0) > 0 && dump.charAt(0) < ' ' && ourReply instanceof String other
-                && other.charAt(0) < ' ';
+                && dump.charAt(0) < ' ' && ourReply instanceof String other
+                && other.charAt(0) < ' '
+                && (dump.charAt(0) > 0 || Arrays.equals(body(dump), body(other)));
     }
 
     @Test
@@ -213,8 +214,7 @@ class DumpDifferentialTest extends CollectionDifferential {
     }
 
     private void assertRedisTakesOurDump() throws IOException {
-        // A mutation can give a hash dates, which Redis 7.0 does not know.
-        if (!(ours.say("DUMP k") instanceof String dump) || dump.charAt(0) == 24) return;
+        if (!(ours.say("DUMP k") instanceof String dump)) return;
         assertEquals("+OK", restore(theirs, dump));
         assertEquals(content(theirs), content(ours));
     }
@@ -269,7 +269,7 @@ class DumpDifferentialTest extends CollectionDifferential {
             case "+zset" -> client.say("ZRANGE k 0 -1 WITHSCORES");
             case "+stream" -> client.say("XINFO STREAM k FULL COUNT 0").toString()
                     .replaceFirst(TREE_SHAPE, "")
-                    .replaceAll("(active-time|lag|idmp-\\w+|[pi]ids-\\w+|nacked-count), -?\\w+, ",
+                    .replaceAll("(active-time|idmp-\\w+|[pi]ids-\\w+|nacked-count), -?\\w+, ",
                             "");
             default -> throw new AssertionError("the key is absent");
         };

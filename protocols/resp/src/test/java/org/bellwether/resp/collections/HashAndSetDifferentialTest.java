@@ -23,6 +23,7 @@ class HashAndSetDifferentialTest extends CollectionDifferential {
             "hkeys", "hvals", "hgetall", "hscan", "sscan");
 
     private boolean prefersNumbers;
+    private int durations;
 
     @Override
     boolean includes(DocumentedCommand command) {
@@ -40,6 +41,12 @@ class HashAndSetDifferentialTest extends CollectionDifferential {
     @Override
     String value(String command, Parameter parameter) {
         if (parameter.name().equals("cursor")) return "0";
+        // No field expires during a conversation, and no two durations end at nearly the same time.
+        if (parameter.name().startsWith("unix-time"))
+            return oneOf(List.of("-1", "1", "9000000000", "9000001000"));
+        if (parameter.name().endsWith("seconds"))
+            return oneOf(
+                    List.of("-1", "0", Long.toString(1_000_000_000L + 1_000_000L * ++durations)));
         boolean isNumber = switch (parameter.type()) {
             case "string" -> prefersNumbers && random.nextInt(10) > 0;
             case "integer" -> parameter.name().equals("increment") && random.nextBoolean();
@@ -55,7 +62,14 @@ class HashAndSetDifferentialTest extends CollectionDifferential {
         if (command.equals("spop")) return shape(theirReply).equals(shape(ourReply));
         if (command.endsWith("randfield") || command.endsWith("randmember"))
             return isChoice(request, theirReply, ourReply);
-        if (!UNORDERED.contains(command) || !hasLargeKey(request)) return false;
+        if (command.matches("hp?(ttl|expiretime)")) return areCloseTimes(theirReply, ourReply);
+        if (command.equals("OBJECT")) return isKnownEncoding(request, theirReply, ourReply);
+        if (!UNORDERED.contains(command) || !hasUnorderedKey(request)) return false;
+        if (command.equals("sscan") && ((List<?>) theirReply).getFirst().equals("0")) {
+            return ((List<?>) ourReply).getFirst().equals("0")
+                    && sorted(((List<?>) theirReply).getLast(), 1)
+                            .equals(sorted(((List<?>) ourReply).getLast(), 1));
+        }
         // The pages of a large collection differ; `largeCollectionsAreTheSame` compares whole scans.
         if (command.endsWith("scan")) return true;
         int groupSize = command.equals("hgetall") ? 2 : 1;
@@ -73,21 +87,32 @@ class HashAndSetDifferentialTest extends CollectionDifferential {
         }
     }
 
-    private static boolean isError(Object reply) {
-        return reply instanceof String text && text.matches("-[A-Z].*");
-    }
-
     private static Object shape(Object reply) {
         return reply instanceof List<?> list
                 ? list.stream().map(HashAndSetDifferentialTest::shape).toList()
                 : reply.equals("null") || reply.equals("set") ? reply : "element";
     }
 
-    private boolean hasLargeKey(List<String> request) throws IOException {
-        for (var key : request.subList(1, request.size())) {
-            if (theirs.call("OBJECT", "ENCODING", key).equals("hashtable")) return true;
-        }
-        return false;
+    private static boolean areCloseTimes(Object theirReply, Object ourReply) {
+        return theirReply instanceof List<?> their && ourReply instanceof List<?> our
+                && their.size() == our.size()
+                && IntStream.range(0, their.size()).allMatch(i -> their.get(i).equals(our.get(i))
+                        || (Long) our.get(i) > 0
+                                && Math.abs((Long) their.get(i) - (Long) our.get(i)) < 100_000);
+    }
+
+    /// In Redis, the encoding of a set depends on the commands that have made it.
+    private boolean isKnownEncoding(List<String> request, Object theirReply, Object ourReply) {
+        return askRedis("TYPE", request.getLast()).equals("+set")
+                || theirReply.equals("listpackex") && ourReply.equals("listpack");
+    }
+
+    /// Only Redis keeps the order of insertion in a small set of texts, and that of the dates in a
+    /// small hash with expiring fields.
+    private boolean hasUnorderedKey(List<String> request) {
+        var ordered = List.of("null", request.getFirst().startsWith("h") ? "listpack" : "intset");
+        return request.stream().skip(1)
+                .anyMatch(key -> !ordered.contains(askRedis("OBJECT", "ENCODING", key)));
     }
 
     /// Whether our reply has the shape of Redis's, and only words of the collection.
@@ -133,10 +158,9 @@ class HashAndSetDifferentialTest extends CollectionDifferential {
                 "hincrbyfloat v sum 1e70", "object encoding v",
                 "sadd s " + numbered("#", -256, 256), "smembers s", "sscan s 0 match 1*",
                 "object encoding s", "sadd s 256", "object encoding s", "srem s 1 2",
-                "object encoding s", "sunionstore u s", "object encoding u", "spop s 500",
-                "object encoding s",
-                "sadd d a 1 2 3 4 5 6 7", "sadd e a", "sdiffstore u d e", "object encoding u",
-                "sdiffstore u d e e e", "object encoding u");
+                "object encoding s", "sunionstore u s", "object encoding u",
+                "sadd t " + numbered("m#", 0, 128), "object encoding t", "sscan t 0 count 1",
+                "sadd t more", "object encoding t");
     }
 
     @Test

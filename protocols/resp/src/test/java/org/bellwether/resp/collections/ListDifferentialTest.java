@@ -46,10 +46,13 @@ class ListDifferentialTest extends CollectionDifferential {
         };
     }
 
-    /// With `BY`, `ALPHA` and `LIMIT`, Redis orders equal weights by chance.
+    /// With `BY`, `ALPHA` and `LIMIT`, Redis orders equal weights by chance. Its `LSET` takes the
+    /// extreme indexes for small ones.
     @Override
     @Nullable
     List<String> adjusted(List<String> request) {
+        if (request.getFirst().equals("lset") && String.join(" ", request).matches(".*[0-9]{19}.*"))
+            return null;
         return request.containsAll(List.of("BY", "ALPHA", "LIMIT")) ? null : request;
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import org.bellwether.redis.rdb.Listpack;
 import org.bellwether.redis.rdb.RdbWriter;
 
-/// Payloads for `RESTORE` that Redis 7.0 does not write. In their texts each char is one byte.
+/// Payloads for `RESTORE` in old or unusual encodings. In their texts each char is one byte.
 final class PackedPayloads {
     private static final int FOOTER_BYTES = 10;
 

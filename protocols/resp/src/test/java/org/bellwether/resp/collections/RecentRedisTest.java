@@ -23,7 +23,8 @@ class RecentRedisTest {
     static List<Named<CollectionDifferential>> families() {
         return List.of(Named.of("strings", new Strings()),
                 Named.of("streams", new StreamDifferentialTest()),
-                Named.of("hashes", new Hashes()), Named.of("lists", new Lists()),
+                Named.of("hashes", new HashAndSetDifferentialTest()),
+                Named.of("lists", new Lists()),
                 Named.of("bitmaps", new BitmapDifferentialTest()),
                 Named.of("sorted sets", new SortedSetDifferentialTest()));
     }
@@ -59,16 +60,9 @@ class RecentRedisTest {
         }
     }
 
-    /// Redis 8.8 takes the extreme indexes of `LSET` for small ones, and refuses the least count.
     private static final class Lists extends ListDifferentialTest {
-        @Override
-        String value(String command, Parameter parameter) {
-            var value = super.value(command, parameter);
-            return command.matches("lset|lpos|lrem") && value.matches("-?[0-9]{19}") ? "0" : value;
-        }
-
-        /// For `SORT`, an element that is empty or begins with a space is a number in Redis 7.0 and in
-        /// our releases, but not in Redis 8.8. The superclass compares such lists with Redis 7.0.
+        /// For `SORT`, an element that is empty or begins with a space is a number in Redis 7.4,
+        /// but not in Redis 8.8.
         @Override
         @Nullable
         List<String> adjusted(List<String> request) {
@@ -76,15 +70,6 @@ class RecentRedisTest {
                     && askRedis("LRANGE", request.get(1), "0", "-1") instanceof List<?> elements
                     && elements.stream().anyMatch(element -> element.toString().matches("| .*"));
             return differs ? null : super.adjusted(request);
-        }
-    }
-
-    /// Small sets of texts have another order than in Redis 7.0.
-    private static final class Hashes extends HashAndSetDifferentialTest {
-        @Override
-        boolean includes(DocumentedCommand command) {
-            return command.group().equals("hash")
-                    && !command.name().matches("h.*(expire|ttl|etex).*");
         }
     }
 

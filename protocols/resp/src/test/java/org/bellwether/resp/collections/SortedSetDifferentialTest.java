@@ -73,8 +73,6 @@ class SortedSetDifferentialTest extends CollectionDifferential {
     List<String> adjusted(List<String> request) {
         // An empty key is refused here, which aborts the transaction around a blocking command.
         if (request.getFirst().startsWith("bz") && request.contains("")) return null;
-        // Redis 7.0 has no `WITHSCORE` here, so it gives another error.
-        if (request.getFirst().matches("z(rev)?rank") && request.size() > 3) return null;
         var words = new ArrayList<>(request);
         int at = request.getFirst().equals("zrangestore") ? 3 : 2;
         boolean isReverse = request.contains("REV");
@@ -109,8 +107,7 @@ class SortedSetDifferentialTest extends CollectionDifferential {
         var all = new ArrayList<>(request);
         all.set(2, "1000");
         return their.size() == our.size()
-                && ((List<?>) ReleasedReplies.withNumbers(theirs.call(all.toArray(String[]::new))))
-                        .containsAll((List<?>) ReleasedReplies.withNumbers(our));
+                && ((List<?>) theirs.call(all.toArray(String[]::new))).containsAll(our);
     }
 
     private void same(String... lines) throws IOException {
@@ -171,6 +168,20 @@ class SortedSetDifferentialTest extends CollectionDifferential {
     }
 
     @Test
+    void scoresHaveTheSameDigits() throws IOException {
+        reset(3);
+        random = new SplittableRandom(3);
+        fill("z", 30_000, i -> switch (i % 4) {
+            case 0 -> Math.scalb(1.0, i / 4 % 2098 - 1074);
+            case 1 -> Math.scalb(random.nextDouble(-1, 1), random.nextInt(-1074, 1024));
+            case 2 -> Math.scalb(random.nextDouble(), random.nextInt(-30, 90));
+            default -> random.nextInt(100_000) * Math.pow(10, random.nextInt(-14, 24));
+        } + " m" + i);
+        for (int from = 0; from < 30_000; from += 100)
+            same("ZRANGE z " + from + " " + (from + 99) + " WITHSCORES");
+    }
+
+    @Test
     void aSetStaysLargeWhenItShrinks() throws IOException {
         reset(2);
         fill("z", 128, i -> i + " m" + i);
@@ -181,7 +192,7 @@ class SortedSetDifferentialTest extends CollectionDifferential {
     @Test
     void aScanReturnsEachMemberOfALargeSetOnce() throws IOException {
         reset(2);
-        fill("z", 300, i -> i / 8.0 + " m" + i);
+        fill("z", 300, i -> i / 7.0 + " m" + i);
         var found = new ArrayList<Object>();
         Object cursor = "0";
         do {

@@ -78,8 +78,6 @@ class StreamDifferentialTest extends CollectionDifferential {
     List<String> adjusted(List<String> request) {
         // The clock decides which of the entries with nearly the same idle time are the first.
         if (request.contains("CLAIM") && request.contains("COUNT")) return null;
-        if (!isRecent && hasChangedSinceRedis7(request)) return null;
-
         if (!isRecent) limitEntriesRead(request);
         recordsOldMessage |= request.getFirst().equals("xidmprecord");
         setsDeletedId |= request.contains("MAXDELETEDID");
@@ -96,23 +94,7 @@ class StreamDifferentialTest extends CollectionDifferential {
         return request;
     }
 
-    /// Since Redis 7.2, a claim or a read that finds nothing creates its consumer too.
-    /// [RecentRedisTest] compares that.
-    @Override
-    void prepare(List<String> request) throws IOException {
-        if (isRecent || request.size() < 4) return;
-        var name = request.getFirst().toLowerCase(Locale.ROOT);
-        if (name.matches("x(auto)?claim"))
-            assertSame("XGROUP", "CREATECONSUMER", request.get(1), request.get(2), request.get(3));
-        int group = request.lastIndexOf("GROUP");
-        int streams = request.indexOf("STREAMS");
-        if (!name.equals("xreadgroup") || group < 0 || group + 2 >= streams) return;
-        for (var key : request.subList(streams + 1, (streams + 1 + request.size()) / 2))
-            assertSame("XGROUP", "CREATECONSUMER", key, request.get(group + 1),
-                    request.get(group + 2));
-    }
-
-    /// Redis 8.8 lowers `ENTRIESREAD` to the number of entries that were added; 7.0 does not.
+    /// Redis 8.8 lowers `ENTRIESREAD` to the number of entries that were added; 7.4 does not.
     private void limitEntriesRead(List<String> request) {
         for (int i = 3; i < request.size(); i++) {
             if (!request.get(i - 1).equals("ENTRIESREAD") || !request.get(i).matches("[0-9]"))
@@ -121,16 +103,6 @@ class StreamDifferentialTest extends CollectionDifferential {
             int most = added.find() ? Integer.parseInt(added.group(1)) : 0;
             request.set(i, Integer.toString(Math.min(most, Integer.parseInt(request.get(i)))));
         }
-    }
-
-    /// Redis 7.0 lets `XSETID` go below the highest deleted ID, and cannot read the last entry
-    /// with `+`. [RecentRedisTest] compares these requests.
-    private boolean hasChangedSinceRedis7(List<String> request) {
-        return switch (request.getFirst()) {
-            case "xsetid" -> request.size() > 1 && hasDeletedId(request.get(1));
-            case "xread", "xreadgroup" -> request.contains("+");
-            default -> false;
-        };
     }
 
     private boolean hasDeletedId(String key) {
@@ -152,7 +124,7 @@ class StreamDifferentialTest extends CollectionDifferential {
             case "xpending" -> isAlike(theirReply, ourReply, true);
             case "xreadgroup" -> request.contains("CLAIM")
                     && isAlike(withTiesById(theirReply), withTiesById(ourReply), true);
-            // After the last sequence number, Redis 7.0 gives a wrong reason. Ours is that of 8.8.
+            // After the last sequence number, Redis 7.4 gives a wrong reason. Ours is that of 8.8.
             case "xadd" -> request.stream().anyMatch(word -> word.endsWith("-*"))
                     && theirReply.equals("-ERR Elements are too large to be stored")
                     && ourReply.equals("-ERR The ID specified in XADD is equal or smaller than the"
@@ -193,10 +165,6 @@ class StreamDifferentialTest extends CollectionDifferential {
         for (int i = 0; i < one.size(); i++) {
             var name = i == 0 ? "" : one.get(i - 1).toString();
             if (name.startsWith("radix-tree-")) continue;
-            // Redis 7.0 does not count a deleted entry that a group passes.
-            if (!isRecent && name.equals("entries-read")
-                    && KEYS.stream().anyMatch(this::hasDeletedId))
-                continue;
             if (recordsOldMessage && name.matches("[pi]ids-tracked")) continue;
             boolean isSame = one.get(i) instanceof Long their && other.get(i) instanceof Long our
                     && (their > LONG_MILLIS || name.equals("idle")
@@ -213,7 +181,7 @@ class StreamDifferentialTest extends CollectionDifferential {
     private Set<String> newerFields() {
         return isRecent
                 ? Set.of()
-                : Set.of("inactive", "active-time", "lag", "idmp-duration", "idmp-maxsize",
+                : Set.of("idmp-duration", "idmp-maxsize",
                         "pids-tracked", "iids-tracked", "iids-added", "iids-duplicates",
                         "nacked-count");
     }
