@@ -53,11 +53,11 @@ public final class UserCommand {
         private List<String> write = List.of();
 
         @Option(names = "--channel", paramLabel = "PREFIX",
-                description = "Allow publishing and subscribing to the channels with this prefix. Can be repeated.")
+                description = "Allow publishing and subscribing to the channels with this prefix, also across databases. Can be repeated.")
         private List<String> channels = List.of();
 
         @Option(names = "--database", paramLabel = "N",
-                description = "Allow only the keys of this database. Without a prefix, that is all of its keys and, without --channel, all channels. Can be repeated.")
+                description = "Allow only the keys and messages of this database. Without a prefix, that is all of its keys and, without --channel, all channels. Can be repeated.")
         private List<Integer> databases = List.of();
         @Option(names = "--metrics", description = "Allow reading /metrics.")
         private boolean metrics;
@@ -75,6 +75,7 @@ public final class UserCommand {
         /// Returns the fields of the request that these options set.
         Map<String, Object> fields() {
             var fields = new HashMap<String, Object>();
+            var explicit = channels;
             if (passwordFile != null)
                 fields.put("password", PasswordFile.newPassword(passwordFile));
             if (!databases.isEmpty() && Stream.of(prefixes, read, write).allMatch(List::isEmpty)) {
@@ -88,6 +89,11 @@ public final class UserCommand {
                         with(write), "channel", with(channels), "metrics", metrics, "admin",
                         admin));
                 if (!databases.isEmpty()) rights.put(DATABASES, databases);
+                // The node takes a prefix of both keys and channels for that of one application.
+                var shared = explicit.stream()
+                        .filter(each -> with(read).contains(each) || with(write).contains(each))
+                        .toList();
+                if (!databases.isEmpty() && !shared.isEmpty()) rights.put("shared_channel", shared);
                 fields.put("rights", rights);
             }
             return fields;

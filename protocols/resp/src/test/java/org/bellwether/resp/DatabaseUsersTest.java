@@ -157,6 +157,16 @@ class DatabaseUsersTest extends NodeFixture {
     }
 
     @Test
+    void sharedChannelsCanFollowAllChannels() throws Exception {
+        assertEquals("+OK", client.say("ACL SETUSER anne &news:*"));
+        assertEquals("+OK", client.say("ACL SETUSER bob ~* &* &news:* db=4 +@all"));
+        var list = client.say("ACL LIST").toString();
+        assertTrue(list.contains("&* &news:* db=2,3") && list.contains("&* &news:* db=4"),
+                list);
+        assertTrue(client.say("ACL SETUSER carl &* &news:*").toString().contains("resetchannels"));
+    }
+
+    @Test
     void theRulesAreThoseOfValkey() throws Exception {
         assertTrue(client.say("ACL LIST").toString().contains("~* &* db=2,3 +@all"));
         for (var rule : List.of("db=", "db=x", "db=1,", "db=16"))

@@ -45,13 +45,18 @@ final class RespCluster implements AutoCloseable {
 
     RespCluster(Path dir, ClusterConfig config, MaintenanceConfig maintenance)
             throws Exception {
+        this(dir, config, maintenance, RulesVersion.NEWEST);
+    }
+
+    RespCluster(Path dir, ClusterConfig config, MaintenanceConfig maintenance, int version)
+            throws Exception {
         security = new ClusterSecurity(loop(), SecurityRecord.NONE, dir);
         cluster = new LocalCluster(dir, RedisCommands.ALL, 3, config, maintenance,
-                RulesVersion.NEWEST,
+                version,
                 _ -> new ThreadLoop(loops.next()));
         cluster.awaitReady();
         for (var node : cluster.nodes())
-            Await.eagerly("the rules", () -> node.metadata().version() == RulesVersion.NEWEST);
+            Await.eagerly("the rules", () -> node.metadata().version() == version);
         openPorts(cluster.nodes());
     }
 

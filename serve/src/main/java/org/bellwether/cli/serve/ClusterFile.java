@@ -161,6 +161,7 @@ final class ClusterFile {
         var rules = new LinkedHashSet<Rule>();
         var flags = new HashMap<String, Boolean>();
         var databases = new ArrayList<String>();
+        var channels = new ArrayList<Bytes>();
         forEach(section, USER_OPTIONS, (name, value) -> {
             switch (name) {
                 case "password-file" -> digests.add(digestIn(file.resolveSibling(value)));
@@ -169,7 +170,11 @@ final class ClusterFile {
                             rulesFor(value, Permission.READ, Permission.WRITE, Permission.CHANNEL));
                 case "read" -> rules.addAll(rulesFor(value, Permission.READ));
                 case "write" -> rules.addAll(rulesFor(value, Permission.WRITE));
-                case "channel" -> rules.addAll(rulesFor(value, Permission.CHANNEL));
+                case "channel" -> {
+                    var granted = rulesFor(value, Permission.CHANNEL);
+                    rules.addAll(granted);
+                    channels.add(granted.getFirst().prefix());
+                }
                 case "database" -> databases.add(value);
                 default -> flags.put(name, new Flags().convert(value));
             }
@@ -190,7 +195,8 @@ final class ClusterFile {
                 new User(name, flags.getOrDefault("enabled", true), List.of(), List.copyOf(rules))
                         .withDatabases(databases.isEmpty()
                                 ? DatabaseSet.ALL
-                                : DatabaseSet.parse(databases)),
+                                : DatabaseSet.parse(databases))
+                        .withSharedChannels(channels),
                 digests));
     }
 

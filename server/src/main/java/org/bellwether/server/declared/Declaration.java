@@ -73,6 +73,8 @@ public record Declaration(@Nullable Integer voters, Map<Setting, String> setting
             for (var rule : each.user().rules())
                 lines.add(item + rule.permission().name() + " " + rule.prefix().toUtf8());
             var databases = each.user().aclRules().databases();
+            for (var glob : each.user().aclRules().globs())
+                lines.add(item + "&" + glob.text().toUtf8());
             if (!databases.isAll()) lines.add(item + databases.toRule());
         }
         return PasswordHash.digest(String.join("\n", lines).getBytes(UTF_8));

@@ -121,6 +121,11 @@ public final class Access {
                         && acl.matches(permission, name);
     }
 
+    /// See [AclRules#sharesChannel].
+    public boolean sharesChannel(Bytes name) {
+        return inside.acl.sharesChannel(name);
+    }
+
     /// Whether this is one of the user's patterns of channels, letter by letter.
     public boolean hasChannelPattern(Bytes pattern) {
         return acl.globs().stream()

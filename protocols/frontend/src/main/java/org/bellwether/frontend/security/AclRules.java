@@ -1,10 +1,13 @@
 package org.bellwether.frontend.security;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 
 /// The permissions of a user as Redis describes them: key and channel patterns, and apart from them
@@ -67,6 +70,52 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<Glob
         for (var glob : globs)
             if (glob.matches(permission, name)) return true;
         return false;
+    }
+
+    /// Whether the user has this channel in common with users of other databases. That takes an
+    /// explicit grant: a pattern of channels that is not also one of the user's patterns of keys,
+    /// as it is after `--database`, `--prefix` or `~* &*`.
+    ///
+    /// @param name of a channel, or a pattern
+    boolean sharesChannel(Bytes name) {
+        if (databases.equals(DatabaseSet.NONE)) return true;
+        for (var rule : patterns)
+            if (rule.covers(Permission.CHANNEL, name) && !isOfKeys(rule.prefix())) return true;
+        for (var glob : globs) {
+            if (glob.permission() == Permission.CHANNEL
+                    && (glob.matches(Permission.CHANNEL, name) || glob.text().equals(name))
+                    && !isOfKeys(glob))
+                return true;
+        }
+        return false;
+    }
+
+    private boolean isOfKeys(Bytes prefix) {
+        for (var rule : patterns)
+            if (rule.permission().isAboutKeys() && rule.prefix().equals(prefix)) return true;
+        return false;
+    }
+
+    private boolean isOfKeys(GlobRule ofChannels) {
+        return globs.stream().anyMatch(
+                glob -> glob.permission().isAboutKeys() && glob.text().equals(ofChannels.text()));
+    }
+
+    /// Grants channels [explicitly][#sharesChannel]. If their prefix is also one of keys, the
+    /// pattern gets a second star, which matches the same names.
+    AclRules withSharedChannels(Bytes prefix) {
+        var rule = new Rule(Permission.CHANNEL, prefix);
+        if (databases.isAll() || !isOfKeys(prefix)) {
+            return new AclRules(
+                    Stream.concat(patterns.stream(), Stream.of(rule)).distinct().toList(),
+                    commands, globs, commandRules, databases);
+        }
+        var text = new String(prefix.array(), ISO_8859_1).replaceAll("[*?\\[\\\\]", "\\\\$0")
+                + "**";
+        var glob = new GlobRule(Permission.CHANNEL, Bytes.wrap(text.getBytes(ISO_8859_1)));
+        return new AclRules(patterns, commands,
+                Stream.concat(globs.stream(), Stream.of(glob)).distinct().toList(), commandRules,
+                databases);
     }
 
     /// Describes permissions that were not given by `ACL SETUSER`.

@@ -20,6 +20,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -197,8 +198,11 @@ public final class AclText {
     }
 
     public static String channels(AclRules acl) {
-        if (acl.covers(Permission.CHANNEL, Bytes.EMPTY)) return "&*";
-        return patterns(acl, Permission.CHANNEL).map("&"::concat).collect(Collectors.joining(" "));
+        if (acl.covers(Permission.CHANNEL, Bytes.EMPTY) && acl.databases().isAll()) return "&*";
+        // `&*` replaces the patterns before it.
+        return patterns(acl, Permission.CHANNEL)
+                .sorted(Comparator.comparing(pattern -> !pattern.equals("*"))).map("&"::concat)
+                .collect(Collectors.joining(" "));
     }
 
     /// Spaces and control characters become `\xHH`, because spaces separate the rules.

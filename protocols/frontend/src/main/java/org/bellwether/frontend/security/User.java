@@ -3,6 +3,7 @@ package org.bellwether.frontend.security;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.bellwether.api.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// A user as the cluster stores it.
@@ -73,6 +74,15 @@ public record User(String name, boolean enabled, List<PasswordHash> passwords, L
         if (rules.contains(Rule.ADMIN))
             throw new IllegalArgumentException("an administrator has all databases");
         return withAcl(aclRules().withDatabases(databases));
+    }
+
+    /// Grants the channels with these prefixes, also across databases. Called after [#withDatabases].
+    public User withSharedChannels(List<Bytes> prefixes) {
+        if (prefixes.isEmpty() || rules.contains(Rule.ADMIN)) return this;
+        var shared = aclRules();
+        for (var prefix : prefixes)
+            shared = shared.withSharedChannels(prefix);
+        return shared.equals(aclRules()) ? this : withAcl(shared);
     }
 
     /// Replaces all permissions.

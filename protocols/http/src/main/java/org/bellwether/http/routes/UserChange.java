@@ -25,6 +25,7 @@ final class UserChange {
     private static final int BODY_BYTES_MAX = 64 * 1024;
     private static final String BASE64 = "_b64";
     private static final String DATABASES = "databases";
+    private static final String SHARED_CHANNEL = "shared_channel";
 
     private @Nullable Boolean enabled;
     private @Nullable String password;
@@ -32,6 +33,7 @@ final class UserChange {
     private boolean keepsPasswords;
     private @Nullable List<Rule> rules;
     private DatabaseSet databases = DatabaseSet.ALL;
+    private final List<Bytes> sharedChannels = new ArrayList<>();
 
     private UserChange() {}
 
@@ -81,6 +83,11 @@ final class UserChange {
                 databases = readDatabases(as(List.class, value));
                 return;
             }
+            if (field.equals(SHARED_CHANNEL)) {
+                for (var prefix : as(List.class, value))
+                    sharedChannels.add(Bytes.utf8(as(String.class, prefix)));
+                return;
+            }
             boolean isBase64 = field.endsWith(BASE64);
             var permission = permission(
                     isBase64 ? field.substring(0, field.length() - BASE64.length()) : field);
@@ -115,7 +122,7 @@ final class UserChange {
         for (var permission : Permission.values())
             if (name(permission).equals(name)) return permission;
         throw BadRequest.of("there is no permission '" + Bytes.utf8(name)
-                + "', but read, write, channel, metrics, admin and databases");
+                + "', but read, write, channel, shared_channel, metrics, admin and databases");
     }
 
     private static String name(Permission permission) {
@@ -138,7 +145,9 @@ final class UserChange {
     User apply(String name, @Nullable User before, @Nullable PasswordHash hash) {
         var user = before == null ? new User(name, true, List.of(), List.of()) : before;
         if (enabled != null) user = user.withEnabled(enabled);
-        if (rules != null) user = user.withRules(rules).withDatabases(databases);
+        if (rules != null)
+            user = user.withRules(rules).withDatabases(databases)
+                    .withSharedChannels(sharedChannels);
         if (hash == null) return user;
         var passwords = new ArrayList<>(List.of(hash));
         if (keepsPasswords) {

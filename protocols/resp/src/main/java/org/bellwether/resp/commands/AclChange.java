@@ -43,6 +43,8 @@ final class AclChange {
     private final CommandRuleList commands;
     private DatabaseSet databases;
     private boolean enabled;
+    /// The first pattern of channels behind `&*`. It has an effect only for a user with databases.
+    private @Nullable String behindAllChannels;
 
     /// @throws IllegalArgumentException if no user can have this name
     AclChange(CommandTable<ServedCommand> table, SecuritySettings settings, String name) {
@@ -86,6 +88,11 @@ final class AclChange {
                 case '(' -> throw refusal(rule, "Selectors are not supported");
                 default -> applyKeyword(rule);
             }
+        }
+        if (behindAllChannels != null && databases.isAll()) {
+            throw refusal(behindAllChannels, "Adding a pattern after the * pattern (or the"
+                    + " 'allchannels' flag) is not valid and does not have any effect. Try"
+                    + " 'resetchannels' to start with an empty list of channels");
         }
         var acl = commands.rulesWith(List.copyOf(patterns), List.copyOf(globs), databases);
         var user = before.withEnabled(enabled).withPasswords(passwords);
@@ -190,10 +197,8 @@ final class AclChange {
     private void addChannels(String rule) {
         if (rule.equals("&*")) {
             removePatterns(permission -> permission == Permission.CHANNEL);
-        } else if (hasAll(Permission.CHANNEL)) {
-            throw refusal(rule, "Adding a pattern after the * pattern (or the 'allchannels' flag)"
-                    + " is not valid and does not have any effect. Try 'resetchannels' to start"
-                    + " with an empty list of channels");
+        } else if (hasAll(Permission.CHANNEL) && behindAllChannels == null) {
+            behindAllChannels = rule;
         }
         add(rule, Permission.CHANNEL, rule.substring(1));
     }

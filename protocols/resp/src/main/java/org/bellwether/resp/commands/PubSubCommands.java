@@ -16,6 +16,8 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.permissions.AccessRequirement;
+import org.bellwether.resp.pubsub.AddressedName;
+import org.bellwether.resp.pubsub.Audience;
 import org.bellwether.resp.pubsub.ChannelPermissions;
 import org.bellwether.resp.pubsub.ShardChannels;
 import org.bellwether.resp.pubsub.SubscriberCounts;
@@ -31,7 +33,8 @@ import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 import org.bellwether.store.NodeLimits;
 
-/// `PUBLISH`, `SUBSCRIBE` and the other commands about channels. Numbers are those of all nodes.
+/// `PUBLISH`, `SUBSCRIBE` and the other commands about channels. Numbers are those of all nodes,
+/// within the [Audience] of the client.
 final class PubSubCommands {
     private static final Group CHANNELS = new Group("pubsub");
     private static final String PER_CHANNEL = "O(N) where N is the number of channels.";
@@ -141,6 +144,9 @@ final class PubSubCommands {
     private static void publish(CommandContext context, Arguments arguments, boolean isSharded,
             ReplyWriter out) {
         var channel = channelOf(arguments.bytes(1), isSharded);
+        var audience = Audience.of(context.access(), channel);
+        if (!audience.isAll() && context.hasAudiences())
+            channel = new AddressedName(channel, audience).encode();
         var message = arguments.bytes(2);
         long bytes = (long) channel.length() + message.length();
         int bytesMax = context.messageBytesMax();
@@ -160,7 +166,7 @@ final class PubSubCommands {
         return (session, arguments, out) -> {
             if (arguments.count() > 3) throw CommandError.subcommandSyntax(arguments);
             var pattern = arguments.count() == 3 ? Glob.compile(arguments.raw(2)) : null;
-            var names = counts(session).channels().stream()
+            var names = counts(session).channels(session.access())
                     .filter(channel -> ShardChannels.isMarked(channel) == isSharded)
                     .map(ShardChannels::nameOf)
                     .filter(name -> ChannelPermissions.maySee(session.access(), name))
@@ -177,7 +183,7 @@ final class PubSubCommands {
     }
 
     private static void numpat(Session session, Arguments arguments, ReplyWriter out) {
-        out.integer(counts(session).patternCount());
+        out.integer(counts(session).patternCount(session.access()));
     }
 
     private static Action.Answer numsub(boolean isSharded) {
@@ -187,8 +193,12 @@ final class PubSubCommands {
                 var name = arguments.bytes(i);
                 boolean isShown = ChannelPermissions.maySee(session.access(), name)
                         && !ShardChannels.isMarked(name);
+                var channel = isSharded ? ShardChannels.marked(name) : name;
                 out.bulkString(name);
-                out.integer(isShown ? counts(session).subscribers(channelOf(name, isSharded)) : 0);
+                out.integer(isShown
+                        ? counts(session).subscribers(channel,
+                                Audience.of(session.access(), channel))
+                        : 0);
             }
         };
     }

@@ -52,8 +52,9 @@ public final class Channels implements Messages.Listener {
         /// @param isLoss false if a message from the log is withheld, because it may be a repeat
         default void onGap(boolean isLoss) {}
 
-        /// If false, the subscriber gets only [Sentinel events][Channels#announce].
-        default boolean isAuthenticated() {
+        /// Whether the subscriber gets the messages of this publisher. It gets
+        /// [Sentinel events][Channels#announce] in any case.
+        default boolean hears(Audience publisher, Bytes channel) {
             return true;
         }
     }
@@ -135,8 +136,9 @@ public final class Channels implements Messages.Listener {
     }
 
     @Override
-    public void published(Bytes channel, Bytes message) {
-        deliverTo(Subscriber::isAuthenticated, channel, message);
+    public void published(Bytes encoded, Bytes message) {
+        var to = AddressedName.decode(encoded);
+        deliverTo(each -> each.hears(to.audience(), to.name()), to.name(), message);
     }
 
     /// Delivers an event that this node publishes as a Sentinel.
@@ -158,14 +160,16 @@ public final class Channels implements Messages.Listener {
     }
 
     @Override
-    public void logged(Bytes channel, Bytes message) {
+    public void logged(Bytes encoded, Bytes message) {
         checkCaughtUp();
         if (!early.isEmpty()) {
-            copyOf(Stream.concat(Stream.ofNullable(channels.get(channel)),
-                    matching(channel).stream()), early::contains)
+            var to = AddressedName.decode(encoded);
+            copyOf(Stream.concat(Stream.ofNullable(channels.get(to.name())),
+                    matching(to.name()).stream()),
+                    each -> early.contains(each) && each.hears(to.audience(), to.name()))
                     .forEach(each -> each.onGap(false));
         }
-        published(channel, message);
+        published(encoded, message);
     }
 
     @Override

@@ -46,6 +46,7 @@ public final class ClusterSubscriptions {
     private long changes;
     private long remoteBytes;
     private boolean isScheduled;
+    private boolean hasAudiences;
 
     /// The state of another node's copy of the local counts.
     private final class Outgoing {
@@ -79,6 +80,15 @@ public final class ClusterSubscriptions {
 
     public SubscriberCounts counts() {
         return counts;
+    }
+
+    /// Whether all nodes understand an [AddressedName].
+    public boolean hasAudiences() {
+        return hasAudiences;
+    }
+
+    public void enableAudiences() {
+        hasAudiences = true;
     }
 
     /// Counts a local subscription, or its end.

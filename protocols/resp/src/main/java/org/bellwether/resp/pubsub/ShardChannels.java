@@ -29,11 +29,11 @@ public final class ShardChannels {
                 : channel;
     }
 
-    /// Returns the name of an ordinary channel.
+    /// Returns the name of an ordinary channel, or a pattern.
     ///
-    /// @throws CommandError if it would be taken for a shard channel
+    /// @throws CommandError if it would be taken for a shard channel or an [AddressedName]
     public static Bytes unmarked(Bytes name) {
-        if (isMarked(name))
+        if (isMarked(name) || AddressedName.isReserved(name))
             throw new CommandError("ERR the first bytes of this channel are reserved");
         return name;
     }

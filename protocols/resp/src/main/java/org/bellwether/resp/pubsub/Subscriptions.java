@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
+import org.bellwether.frontend.security.Access;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
@@ -34,6 +35,8 @@ public final class Subscriptions implements Channels.Subscriber {
     private int shardChannelCount;
     /// The last change that the other nodes must confirm before the client gets replies; 0 for none.
     private long unconfirmedChange;
+    /// The user for whom the cluster counts the subscriptions.
+    private Access countedAs = Access.EVERYTHING;
 
     /// @param nameBytesMax limit for one channel or pattern
     /// @param heldBytesMax limit for [#heldBytes]
@@ -85,6 +88,7 @@ public final class Subscriptions implements Channels.Subscriber {
     public void subscribe(List<Bytes> names, ReplyWriter out) {
         var added = without(names, channels);
         requireRoom(added.size(), bytesOf(added));
+        updateAudience();
         if (isEmpty()) all.onArrived(this);
         for (var channel : names) {
             var shared = all.subscribe(channel, this);
@@ -104,12 +108,33 @@ public final class Subscriptions implements Channels.Subscriber {
     private void onChannel(Bytes channel, int added) {
         bytes += (long) added * channel.length();
         if (ShardChannels.isMarked(channel)) shardChannelCount += added;
-        unconfirmedChange = cluster.add(new Name(channel, false), null, added);
+        count(channel, null, added);
     }
 
     private void onPattern(Bytes pattern, Glob glob, int added) {
         bytes += added * bytesOf(pattern, glob);
-        unconfirmedChange = cluster.add(new Name(pattern, true), glob, added);
+        count(pattern, glob, added);
+    }
+
+    /// @param glob null for a channel
+    private void count(Bytes name, @Nullable Glob glob, int added) {
+        var text = new AddressedName(name, Audience.of(countedAs, name)).encode();
+        unconfirmedChange = cluster.add(new Name(text, glob != null), glob, added);
+    }
+
+    /// Counts the subscriptions for their present [Audience], which depends on the login and on the
+    /// cluster version.
+    public void updateAudience() {
+        var now = cluster.hasAudiences() ? connection.login().access() : Access.EVERYTHING;
+        if (now.equals(countedAs)) return;
+        countAll(-1);
+        countedAs = now;
+        countAll(1);
+    }
+
+    private void countAll(int added) {
+        channels.forEach(channel -> count(channel, null, added));
+        patterns.forEach((pattern, glob) -> count(pattern, glob, added));
     }
 
     /// Subscribes to all of the patterns, or to none.
@@ -117,6 +142,7 @@ public final class Subscriptions implements Channels.Subscriber {
     /// @throws CommandError if a limit would be exceeded
     public void subscribePatterns(List<Bytes> texts, ReplyWriter out) {
         var added = compile(without(texts, patterns.keySet()));
+        updateAudience();
         if (isEmpty()) all.onArrived(this);
         for (var pattern : texts) {
             var glob = added.get(pattern);
@@ -136,7 +162,7 @@ public final class Subscriptions implements Channels.Subscriber {
         var compiled = new LinkedHashMap<Bytes, Glob>();
         long tableBytes = 0;
         for (var text : texts) {
-            var glob = all.compile(text);
+            var glob = all.compile(ShardChannels.unmarked(text));
             compiled.put(text, glob);
             tableBytes += glob.tableBytes();
             requireRoom(texts.size(), nameBytes + tableBytes);
@@ -252,7 +278,12 @@ public final class Subscriptions implements Channels.Subscriber {
     }
 
     @Override
-    public boolean isAuthenticated() {
+    public boolean hears(Audience publisher, Bytes channel) {
+        return isAuthenticated() && (publisher.isAll()
+                || publisher.meets(Audience.of(connection.login().access(), channel)));
+    }
+
+    private boolean isAuthenticated() {
         return !connection.login().isStranger();
     }
 

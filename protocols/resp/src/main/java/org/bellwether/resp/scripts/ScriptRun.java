@@ -24,6 +24,7 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.permissions.Denial;
+import org.bellwether.resp.pubsub.Audience;
 import org.bellwether.resp.session.Action;
 import org.bellwether.resp.session.Cursors;
 import org.bellwether.resp.session.Flushes;
@@ -438,6 +439,11 @@ final class ScriptRun implements ScriptContext {
     }
 
     @Override
+    public boolean hasAudiences() {
+        return withLoop(() -> Audience.isKnownTo(host.store()));
+    }
+
+    @Override
     public int publish(Bytes channel, Bytes message) {
         if (isReadOnly) throw new CommandError(NO_WRITES);
         charge(MESSAGE_STEPS);
@@ -447,18 +453,18 @@ final class ScriptRun implements ScriptContext {
             if (messages.isEmpty()) messages = new ArrayList<>();
             messages.add(new ScriptOutput.Publication(channel, message));
         }
-        var audience = withLoop(() -> audienceOf(channel));
+        var counted = withLoop(() -> countFor(channel));
         // The channel is matched with every pattern.
-        charge(audience.patterns * (2L + channel.length() / 8));
-        return audience.receivers;
+        charge(counted.patterns * (2L + channel.length() / 8));
+        return counted.receivers;
     }
 
-    private record Audience(int receivers, int patterns) {}
+    private record Counted(int receivers, int patterns) {}
 
-    private Audience audienceOf(Bytes channel) {
+    private Counted countFor(Bytes channel) {
         var node = host.node();
-        if (node == null) return new Audience(0, 0);
+        if (node == null) return new Counted(0, 0);
         var counts = node.subscriptions().counts();
-        return new Audience(counts.receivers(channel), counts.patternCount());
+        return new Counted(counts.receivers(channel), counts.patternCount());
     }
 }

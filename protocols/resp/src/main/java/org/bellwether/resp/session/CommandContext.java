@@ -2,6 +2,7 @@ package org.bellwether.resp.session;
 
 import java.util.concurrent.ThreadLocalRandom;
 import org.bellwether.api.Bytes;
+import org.bellwether.frontend.security.Access;
 import org.bellwether.redis.command.PlanContext;
 
 /// The environment of a command that runs both for a connection and inside a script. A script may run on another node than
@@ -16,9 +17,15 @@ public interface CommandContext extends PlanContext {
     /// Whether the client has subscribed to a channel or a pattern.
     boolean hasSubscriptions();
 
+    Access access();
+
+    /// See [org.bellwether.resp.pubsub.Audience#isKnownTo].
+    boolean hasAudiences();
+
     /// Publishes a message. A script's messages are published when its writes are committed.
     ///
-    /// @return the number of subscribers on this node
+    /// @param channel an encoded [org.bellwether.resp.pubsub.AddressedName]
+    /// @return the number of its receivers
     int publish(Bytes channel, Bytes message);
 
     @Override

@@ -24,6 +24,7 @@ import org.bellwether.resp.config.RedisConf;
 import org.bellwether.resp.nodes.AppliedRevisions;
 import org.bellwether.resp.nodes.NodeNotices;
 import org.bellwether.resp.nodes.NodeQueries;
+import org.bellwether.resp.pubsub.Audience;
 import org.bellwether.resp.pubsub.ClusterSubscriptions;
 import org.bellwether.resp.pubsub.Monitors;
 import org.bellwether.resp.statistics.ClientStatistics;
@@ -120,7 +121,7 @@ public final class RespNode {
             writer.onSecond();
             everySecond.run();
         }, 0, 1, TimeUnit.SECONDS);
-        subscriptions.check();
+        checkSubscriptions();
     }
 
     /// Called at each tick of the node: every 10 ms, or less often while it is idle. A timer of
@@ -131,6 +132,14 @@ public final class RespNode {
         long now = nowNanos();
         if (now - subscriptionsDueNanos < 0) return;
         subscriptionsDueNanos = now + SUBSCRIPTION_CHECK_NANOS;
+        checkSubscriptions();
+    }
+
+    private void checkSubscriptions() {
+        if (!subscriptions.hasAudiences() && Audience.isKnownTo(store)) {
+            subscriptions.enableAudiences();
+            sessions().forEach(each -> each.subscriptions().updateAudience());
+        }
         subscriptions.check();
     }
 

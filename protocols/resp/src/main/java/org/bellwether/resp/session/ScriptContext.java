@@ -3,15 +3,12 @@ package org.bellwether.resp.session;
 import java.util.function.Supplier;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
-import org.bellwether.frontend.security.Access;
 import org.bellwether.store.Draft;
 import org.jspecify.annotations.Nullable;
 
 /// What a command uses inside a script if it lists keys or describes the node. The script may run
 /// on another thread than the event loop. Each method may stop it with an exception.
 public interface ScriptContext extends CommandContext {
-    Access access();
-
     /// See [Draft#withLoop].
     <T extends @Nullable Object> T withLoop(Supplier<T> task);
 

@@ -9,6 +9,7 @@ import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.permissions.OpenSentinel;
+import org.bellwether.resp.pubsub.Audience;
 import org.bellwether.resp.pubsub.Subscriptions;
 import org.bellwether.resp.pubsub.Tracking;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,7 @@ public final class Session implements CommandContext {
     }
 
     /// Returns what the client may do in the selected database.
+    @Override
     public Access access() {
         return auth.access().in(database());
     }
@@ -145,6 +147,11 @@ public final class Session implements CommandContext {
     @Override
     public boolean hasSubscriptions() {
         return !subscriptions.isEmpty();
+    }
+
+    @Override
+    public boolean hasAudiences() {
+        return server.node().subscriptions().hasAudiences() || Audience.isKnownTo(server.store());
     }
 
     @Override
