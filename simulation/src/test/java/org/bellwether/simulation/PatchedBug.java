@@ -44,7 +44,8 @@ record PatchedBug(PlantedBug bug, Path file, String right, String wrong) {
             new PatchedBug(
                     bug("request starts behind a sequence",
                             ForwardingScenarios.INTERRUPTED_SEQUENCES, PlantedBug.OUT_OF_ORDER),
-                    ORDER, "return joins(group,", "return awaitsSequence() || joins(group,"),
+                    ORDER, "running > 0 && joins(group, next)",
+                    "running > 0 && (awaitsSequence() || joins(group, next))"),
             new PatchedBug(
                     bug("pipeline continues after a failed write",
                             ForwardingScenarios.FAILED_FORWARDS, "there is a hole"),

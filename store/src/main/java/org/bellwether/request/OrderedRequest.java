@@ -27,6 +27,10 @@ public interface OrderedRequest extends Consumer<Outcome> {
         return kind() == Kind.READ;
     }
 
+    default boolean mayWrite() {
+        return !onlyReads() && kind() != Kind.MESSAGE;
+    }
+
     /// Whether it is a write that travels in a sequence even without other requests. That limits
     /// the memory for its reply, and keeps returned values out of the log. Once true, it stays so.
     default boolean prefersSequence() {
@@ -40,9 +44,6 @@ public interface OrderedRequest extends Consumer<Outcome> {
 
     /// Whether it needs no other node if it starts by itself, and so works without a quorum.
     boolean isLocal();
-
-    /// Whether it may publish messages through the log, as a script can.
-    boolean mayPublish();
 
     /// Returns its size in a sequence; more than [Sequence#BYTES_MAX] if none can contain it.
     long sequenceBytes();

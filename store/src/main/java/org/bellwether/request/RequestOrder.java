@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// the leader skips unless the one before is complete and has changed something. What has not run
 /// waits again, in its old place.
 ///
-/// A published message stays out of the log, and leaves at the turn of its reply. Only if a later
-/// request may publish through the log, it must take that way too, or it would be overtaken.
+/// A published message stays out of the log, and leaves at the turn of its reply. A later write
+/// must not overtake it: either the two share a sequence, and so the log, or the write waits until
+/// the message [is ahead][Host#awaitsMessages].
 ///
 /// A write that fails because of the cluster [halts][#onWriteAnswered] the pipeline, so what takes
 /// effect is a prefix of it (ADR 4). Waiting requests fail here. The store asks [#isHalted] before
@@ -79,6 +80,12 @@ public final class RequestOrder {
             return false;
         }
 
+        /// Whether a write could still reach a node before the messages that the connection has
+        /// published. If so, the connection calls [#advance] when that has ended.
+        default boolean awaitsMessages() {
+            return false;
+        }
+
         /// Returns 64 random bits.
         long randomId();
 
@@ -117,9 +124,9 @@ public final class RequestOrder {
             var next = waiting.getFirst();
             if (isCancelled || failure != null) {
                 take().accept(failure == null ? DROPPED : failure);
-            } else if (!host.hasRoomFor(next, running == 0)) {
+            } else if (!host.hasRoomFor(next, running == 0) || wouldOvertakeMessage(next)) {
                 return;
-            } else if (running > 0 && joinsGroup(next)) {
+            } else if (running > 0 && joins(group, next)) {
                 startFirst();
             } else if (!sendSequence()) {
                 if (running > 0) return;
@@ -188,14 +195,13 @@ public final class RequestOrder {
         return pipelineId;
     }
 
-    /// Whether the request may start beside the running ones.
-    private boolean joinsGroup(OrderedRequest next) {
-        return joins(group, repliesUntilPublished > 0, next);
+    private boolean wouldOvertakeMessage(OrderedRequest next) {
+        return next.mayWrite() && (repliesUntilPublished > 0 || host.awaitsMessages());
     }
 
-    private static boolean joins(Kind group, boolean hasMessage, OrderedRequest next) {
-        if (group == Kind.EXCLUSIVE || (hasMessage && next.mayPublish())) return false;
-        return next.kind() == group || next.kind() == Kind.MESSAGE;
+    /// Whether the request may start beside those of the group.
+    private static boolean joins(Kind group, OrderedRequest next) {
+        return group != Kind.EXCLUSIVE && (next.kind() == group || next.kind() == Kind.MESSAGE);
     }
 
     private OrderedRequest take() {
@@ -251,12 +257,8 @@ public final class RequestOrder {
         int count = countFitting();
         var requests = waiting.iterator();
         for (int i = 0; i < count; i++)
-            if (mayWrite(requests.next())) return count;
+            if (requests.next().mayWrite()) return count;
         return 0;
-    }
-
-    private static boolean mayWrite(OrderedRequest request) {
-        return !request.onlyReads() && request.kind() != Kind.MESSAGE;
     }
 
     /// Returns how many of the first waiting requests could be one group without a sequence.
@@ -265,7 +267,7 @@ public final class RequestOrder {
         boolean hasMessage = false;
         int count = 0;
         for (var next : waiting) {
-            if (count > 0 && !joins(first, hasMessage, next)) break;
+            if (count > 0 && (!joins(first, next) || (hasMessage && next.mayWrite()))) break;
             hasMessage |= next.kind() == Kind.MESSAGE;
             count++;
         }
@@ -278,8 +280,7 @@ public final class RequestOrder {
         int count = 0;
         for (var next : waiting) {
             bytes += next.sequenceBytes();
-            if (count == stepsMax || bytes > Sequence.BYTES_MAX
-                    || (repliesUntilPublished > 0 && next.mayPublish()))
+            if (count == stepsMax || bytes > Sequence.BYTES_MAX || wouldOvertakeMessage(next))
                 break;
             count++;
         }

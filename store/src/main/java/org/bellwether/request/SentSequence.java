@@ -19,8 +19,8 @@ final class SentSequence implements RequestOrder.SequenceCaller {
     /// Null until the store has answered.
     @Nullable
     Outcome outcome;
-    /// The messages before this index go through the log, or that request would overtake them.
-    private final int lastPublisher;
+    /// The messages before this index go through the log, or that write would overtake them.
+    private final int lastWrite;
     /// The request of each step.
     private final List<OrderedRequest> owners;
     private final BiConsumer<SentSequence, Outcome> done;
@@ -32,9 +32,9 @@ final class SentSequence implements RequestOrder.SequenceCaller {
         this.requests = requests;
         this.steps = new ArrayList<>(requests.size());
         int last = requests.size() - 1;
-        while (last > 0 && !requests.get(last).mayPublish())
+        while (last > 0 && !requests.get(last).mayWrite())
             last--;
-        this.lastPublisher = last;
+        this.lastWrite = last;
         for (int i = 0; i < requests.size(); i++)
             if (hasStep(i)) owners.add(requests.get(i));
         for (var owner : owners)
@@ -59,7 +59,7 @@ final class SentSequence implements RequestOrder.SequenceCaller {
     }
 
     private boolean hasStep(int index) {
-        return index < lastPublisher || requests.get(index).kind() != OrderedRequest.Kind.MESSAGE;
+        return index < lastWrite || requests.get(index).kind() != OrderedRequest.Kind.MESSAGE;
     }
 
     boolean onlyReads() {

@@ -344,11 +344,41 @@ class SharedCommitsTest {
     }
 
     @Test
-    void messagesBetweenWritesStayOutOfTheLog() throws IOException {
+    void messagesAndWritesTakeEffectInTheirOrder() throws IOException {
+        admin.say("CONFIG SET notify-keyspace-events E$");
+        for (var node : ports.leaderAndReplica()) {
+            var subscriber = ports.subscribe(node, "news");
+            subscriber.say("SUBSCRIBE __keyevent@0__:set");
+            for (var between : List.of("", "GET k; ")) {
+                ports.connect(node)
+                        .sayAll(String.join("; ", Collections.nCopies(10,
+                                "SET k v; " + between + "PUBLISH news m")));
+                for (int i = 0; i < 10; i++) {
+                    assertEquals(List.of("message", "__keyevent@0__:set", "k"), subscriber.read());
+                    assertHears(subscriber, "m");
+                }
+            }
+        }
+    }
+
+    @Test
+    void messagesBetweenRefusedWritesArePublished() throws IOException {
+        new CacheClient(admin).awaitReady();
+        admin.say("SET filler " + BIG.repeat(30));
+        admin.say("CONFIG SET maxmemory 100000");
+        var subscriber = ports.subscribe(replica, "news");
+        var replies = admin.sayAll("SET a 1; PUBLISH news m; SET b 1");
+        replies.replaceAll(reply -> reply.toString().startsWith("-OOM ") ? "OOM" : reply);
+        assertEquals(List.of("OOM", 1L, "OOM"), replies);
+        assertHears(subscriber, "m");
+    }
+
+    @Test
+    void messagesBehindTheLastWriteStayOutOfTheLog() throws IOException {
         var subscriber = ports.subscribe(replica, "news");
         for (var node : ports.leaderAndReplica()) {
             for (var before : List.of("INCR n", "INCR n; GET n")) {
-                var pipeline = repeat(10, before + "; PUBLISH news " + BIG);
+                var pipeline = before + ("; PUBLISH news " + BIG).repeat(10);
                 int bytes = entriesOf(ports.connect(node), pipeline).sum();
                 assertTrue(bytes > 0 && bytes < BIG.length(), bytes + " bytes");
                 for (int i = 0; i < 10; i++)

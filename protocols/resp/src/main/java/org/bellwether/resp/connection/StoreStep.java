@@ -59,11 +59,6 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCa
                         : Integer.MAX_VALUE;
     }
 
-    @Override
-    public boolean mayPublish() {
-        return false;
-    }
-
     final boolean runsByItself() {
         return runsByItself;
     }

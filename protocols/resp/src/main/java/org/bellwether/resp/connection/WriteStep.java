@@ -47,11 +47,6 @@ final class WriteStep extends StoreStep {
     }
 
     @Override
-    public boolean mayPublish() {
-        return command instanceof Command.Program;
-    }
-
-    @Override
     Command inSequence() {
         return Objects.requireNonNull(command, "the write has started");
     }

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.bellwether.api.NodeId;
 import org.bellwether.fields.FieldReader;
@@ -42,7 +43,7 @@ public final class ClusterSubscriptions {
     private final Map<NodeId, Outgoing> outgoing = new HashMap<>();
     private final Map<NodeId, Incoming> incoming = new HashMap<>();
     private final Set<PushConnection> waiting = new LinkedHashSet<>();
-    /// The number of local changes so far.
+    /// The number of local changes and probes so far.
     private long changes;
     private long remoteBytes;
     private boolean isScheduled;
@@ -100,6 +101,14 @@ public final class ClusterSubscriptions {
         if (local.merge(name, subscribers, Integer::sum) == 0) local.remove(name);
         for (var peer : outgoing.values())
             peer.unsent.add(name);
+        return probe();
+    }
+
+    /// Sends every node an update, even an empty one. A node that confirms it has received all that
+    /// this node has sent before.
+    ///
+    /// @return the number for [#isProbeAnswered]
+    long probe() {
         if (!isScheduled) loop.execute(this::sendUpdates);
         isScheduled = true;
         return ++changes;
@@ -107,9 +116,21 @@ public final class ClusterSubscriptions {
 
     /// Whether all nodes that answer know a change. If not, the connection is activated later.
     boolean isConfirmed(long change, PushConnection connection) {
+        return isConfirmed(change, _ -> true, connection);
+    }
+
+    /// Like [#isConfirmed], for the nodes that have subscribers.
+    boolean isProbeAnswered(long probe, PushConnection connection) {
+        return isConfirmed(probe, peer -> {
+            var known = incoming.get(peer);
+            return known != null && !known.counts.isEmpty();
+        }, connection);
+    }
+
+    private boolean isConfirmed(long change, Predicate<NodeId> matters, PushConnection connection) {
         boolean isConfirmed = outgoing.entrySet().stream().allMatch(
                 each -> each.getValue().confirmedChanges >= change
-                        || notices.isSilent(each.getKey()));
+                        || notices.isSilent(each.getKey()) || !matters.test(each.getKey()));
         if (!isConfirmed) waiting.add(connection);
         return isConfirmed;
     }
@@ -139,7 +160,7 @@ public final class ClusterSubscriptions {
 
     private void sendUpdate(NodeId peer, Outgoing link) {
         long now = loop.ticker().nanoTime();
-        if (link.isAwaited || link.unsent.isEmpty() && !link.isFirst
+        if (link.isAwaited || link.sentChanges == changes && !link.isFirst
                 && now - link.sentNanos < INTERVAL_NANOS)
             return;
         var update = Topic.SUBSCRIPTIONS.begin().i64(++link.number).bool(link.isFirst);

@@ -10,6 +10,7 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.permissions.OpenSentinel;
 import org.bellwether.resp.pubsub.Audience;
+import org.bellwether.resp.pubsub.PublishedMessages;
 import org.bellwether.resp.pubsub.Subscriptions;
 import org.bellwether.resp.pubsub.Tracking;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class Session implements CommandContext {
 
     private final QueuedTransaction multi;
     private final Subscriptions subscriptions;
+    private final PublishedMessages published;
     private final Tracking tracking;
     private final SessionAuth auth;
     private final SessionReads reads;
@@ -40,6 +42,8 @@ public final class Session implements CommandContext {
         this.subscriptions = new Subscriptions(server.channels(), server.node().subscriptions(),
                 connection,
                 server.store().limits().channelBytesMax(), server.memory().bytesMax() / 2);
+        this.published = new PublishedMessages(server.store(), server.node().subscriptions(),
+                connection);
         this.tracking = new Tracking(connection, server.trackedKeys(),
                 server.store().limits().keyBytesMax());
         this.multi = new QueuedTransaction(server, connection::onTransactionEnded);
@@ -156,7 +160,13 @@ public final class Session implements CommandContext {
 
     @Override
     public int publish(Bytes channel, Bytes message) {
-        return server.node().publish(channel, message);
+        int receivers = server.node().publish(channel, message);
+        published.onPublished(receivers);
+        return receivers;
+    }
+
+    public PublishedMessages published() {
+        return published;
     }
 
     /// Whether the command may run without a further login. The permissions are checked later.

@@ -106,11 +106,6 @@ class PipelineIdTest implements RequestOrder.Host {
         }
 
         @Override
-        public boolean mayPublish() {
-            return false;
-        }
-
-        @Override
         public long sequenceBytes() {
             return joinSequence.bytes();
         }
