@@ -37,6 +37,7 @@ import org.bellwether.frontend.connections.ClientDescriptors;
 import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.connections.RefusedWrites;
 import org.bellwether.frontend.connections.SocketLoops;
+import org.bellwether.frontend.connections.SocketMemory;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.ClusterSecurity;
@@ -196,6 +197,9 @@ public final class Server implements AutoCloseable {
         var descriptors = ClientDescriptors.ofProcess();
         var memory = new ClientMemory(node.memory(), loop.ticker());
         ports.values().forEach(port -> port.share(descriptors, memory));
+        var socketMemory = new SocketMemory(config.memory().socketBytes(), loop.ticker());
+        ports.values().forEach(port -> port.share(socketMemory));
+        node.onTick(_ -> socketMemory.onTick());
         node.waitForClientsIf(memory::areClientsBehind);
         node.reportWaitingClientsIf(() -> respBackend.node().statistics().waiting().count() > 0);
         this.metrics = new Metrics(node, loop, BuildVersion.number(), ports,

@@ -33,6 +33,8 @@ final class ConnectionScenarios {
                     ConnectionScenarios::writeCachedKey),
             scenario("subscription after a write through a replica",
                     ConnectionScenarios::subscribeAfterWrite),
+            scenario("script behind a message on a replica",
+                    ConnectionScenarios::runScriptBehindMessage),
             scenario("caching client on a replica that gets no entries",
                     ConnectionScenarios::writeWhileBehind));
 
@@ -154,6 +156,28 @@ final class ConnectionScenarios {
             cluster.pass(World.SECOND / 2);
             client.close();
         }
+    }
+
+    /// The script's message would reach the subscriber's node on another link.
+    private static void runScriptBehindMessage(ScriptedCluster cluster) {
+        int replica = replicaOf(cluster);
+        int third = cluster.after(replica);
+        var subscriber = cluster.connect(third);
+        subscriber.sendAll("HELLO 3");
+        var heard = new ArrayList<String>();
+        subscriber.onMessage(message -> heard.add(message.toString()));
+        subscriber.sendAll("SUBSCRIBE news");
+        cluster.pass(World.SECOND / 2);
+        var publisher = cluster.connect(replica);
+        cluster.drop((from, to, _) -> from == replica && to == third);
+
+        var published = publisher.send("PUBLISH news plain");
+        var script = publisher.send("EVAL return(redis.call('PUBLISH','news','logged')) 0");
+        cluster.pass(World.SECOND / 4);
+        cluster.require(published.isDone(), "a message has waited for another node");
+        cluster.require(heard.stream().noneMatch(each -> each.endsWith("logged")),
+                "a script has overtaken the message before it");
+        cluster.require(!cluster.await(script).isError(), "a silent node has failed a script");
     }
 
     private static WireClient cachingClient(ScriptedCluster cluster, int node) {

@@ -84,6 +84,10 @@ public interface PopTracker {
         /// Reports that the client has closed its sending side. That looks the same as its death.
         void onInputEnd();
 
+        /// Reports that the node is about to reset the connection, so that replies which are not
+        /// acknowledged never arrive.
+        void onReset();
+
         /// Reports that either side has closed the connection.
         void close();
     }

@@ -13,6 +13,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -125,6 +127,29 @@ class AcknowledgedRepliesTest {
             Await.eagerly("the return", () -> ask("LLEN queue:jobs").equals("1"));
             assertTrue(List.of("queue:jobs", job).equals(pausing.read()));
             awaitPops(1, 1);
+        }
+    }
+
+    /// The reply fits into the node's socket, but not into the worker's.
+    @Test
+    void aJobReturnsIfItsSocketIsResetForLackOfMemory() throws Exception {
+        admin.call("LPUSH", "queue:jobs", "j".repeat(40_000));
+        var socket = new Socket();
+        socket.setReceiveBufferSize(4_096);
+        socket.connect(new InetSocketAddress(node.address.host(), node.address.port()));
+        try (var pausing = new RespClient(socket)) {
+            pausing.line("BRPOP queue:jobs 0");
+            Await.eagerly("the reply", () -> hasReply(pausing));
+            node.resetLastConnection();
+            awaitPops(0, 1);
+        }
+    }
+
+    private static boolean hasReply(RespClient client) {
+        try {
+            return client.hasReply();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
         }
     }
 

@@ -439,6 +439,10 @@ public final class RealNode implements AutoCloseable {
         return onLoop(() -> server.clientPort().refusedWrites().count());
     }
 
+    void resetLastConnection() throws Exception {
+        loop.submit(() -> server.clientPort().connections().getLast().reset()).get();
+    }
+
     /// Returns the size of the replies that the loops of the sockets have written.
     long batchedBytes() {
         return server.state().counters().batchedBytes.sum();

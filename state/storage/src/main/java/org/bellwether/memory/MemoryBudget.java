@@ -76,6 +76,12 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes, bo
         return Math.max(NodeLimits.RESP_REPLY_BYTES_MAX, heapBytes / 4);
     }
 
+    /// The kernel's buffers for the sockets of all clients. They are beside [#limitBytes], in the part
+    /// of a container that is left to the kernel.
+    public long socketBytes() {
+        return limitBytes / 8;
+    }
+
     /// The elements that one command collects, with its reply.
     public long commandBytes() {
         return heapBytes / 3;

@@ -19,6 +19,11 @@ public interface ClientConnection extends ClientMemory.Client {
         return false;
     }
 
+    /// Ends the connection, and drops what its socket holds.
+    default void reset() {
+        ClientSocket.of(channel()).reset();
+    }
+
     default boolean isEncrypted() {
         return channel().pipeline().get(SslHandler.class) != null;
     }

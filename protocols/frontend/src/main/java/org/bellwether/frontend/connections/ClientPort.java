@@ -36,6 +36,7 @@ public final class ClientPort<C extends ClientConnection> {
     private final String clients;
     private final int connectionsMax;
     private ClientDescriptors descriptors = new ClientDescriptors(Integer.MAX_VALUE);
+    private SocketMemory sockets;
     private final UncountedSockets uncounted = new UncountedSockets();
     private Consumer<Throwable> bugListener = _ -> {
     };
@@ -64,12 +65,28 @@ public final class ClientPort<C extends ClientConnection> {
         this.refusedWrites = new RefusedWrites(clients);
         this.connectionsMax = connectionsMax;
         this.memory = new ClientMemory(memoryBytesMax, connections, clock);
+        this.sockets = new SocketMemory(Long.MAX_VALUE, clock);
+        sockets.add(this);
     }
 
     /// Limits the connections of this port and of others together, and their memory. Called before [#bind].
     public void share(ClientDescriptors newDescriptors, ClientMemory newMemory) {
         descriptors = newDescriptors;
         memory.share(newMemory);
+    }
+
+    /// Limits the kernel's memory for the sockets of this port and of others. Called before [#bind].
+    public void share(SocketMemory newSockets) {
+        sockets = newSockets;
+        sockets.add(this);
+    }
+
+    /// See [SocketBuffers#setFirstReceiveBuffer].
+    void setFirstReceiveBuffer(int bytes) {
+        for (var socket : listening) {
+            ClientSocket.of(socket)
+                    .onSocketLoop(() -> SocketBuffers.setFirstReceiveBuffer(socket, bytes));
+        }
     }
 
     /// Opens the port on one more address. Called off the event loop; returns when clients can connect.
@@ -127,7 +144,9 @@ public final class ClientPort<C extends ClientConnection> {
         accepted++;
         descriptors.take();
         uncounted.remove(connection.channel());
-        return connections.add(connection);
+        boolean isNew = connections.add(connection);
+        sockets.onOpened(connection.channel());
+        return isNew;
     }
 
     private boolean isFull() {

@@ -138,7 +138,7 @@ public final class ClientSocket {
         });
     }
 
-    private void onSocketLoop(Runnable task) {
+    void onSocketLoop(Runnable task) {
         try {
             channel.eventLoop().execute(task);
         } catch (RejectedExecutionException ended) {

@@ -365,6 +365,11 @@ final class ConnectionPops {
         if (scriptRecipient != null) scriptRecipient.onInputEnd();
     }
 
+    void onReset() {
+        if (recipient != null) recipient.onReset();
+        if (scriptRecipient != null) scriptRecipient.onReset();
+    }
+
     void onClosed() {
         if (recipient != null) recipient.close();
         if (scriptRecipient != null) scriptRecipient.close();

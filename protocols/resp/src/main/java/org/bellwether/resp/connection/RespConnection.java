@@ -359,6 +359,13 @@ final class RespConnection implements SessionConnection {
     }
 
     @Override
+    public void reset() {
+        server.counters().evicted++;
+        parts.pops().onReset();
+        ClientSocket.of(channel()).reset();
+    }
+
+    @Override
     public void fail(Throwable cause) {
         // After a bug, a request may never be answered.
         if (!ClientPort.isOfSocket(cause)) abandoned.withdraw();

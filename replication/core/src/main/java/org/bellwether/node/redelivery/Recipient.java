@@ -72,6 +72,12 @@ public final class Recipient implements PopTracker.PoppingClient {
     }
 
     @Override
+    public void onReset() {
+        replies.check();
+        replies.reset();
+    }
+
+    @Override
     public void close() {
         replies.onClosed();
         onGone();

@@ -1,0 +1,182 @@
+package org.bellwether.frontend.connections;
+
+import io.netty.channel.Channel;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.util.concurrent.Ticker;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+import org.bellwether.frontend.connections.SocketBuffers.Sizes;
+import org.bellwether.frontend.connections.SocketBuffers.Usage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Limits the kernel's memory for the sockets of all clients of a node, which cgroup v2 charges to
+/// its container. Linux would let each socket grow to several megabytes. A fixed smaller size would
+/// limit the throughput of a long link, so this goes in steps:
+///
+/// 1. A socket takes few bytes that it cannot send yet. Further replies wait in [ClientMemory].
+/// 2. If the sockets hold half of the limit, each that holds any bytes shrinks to an equal share.
+/// 3. If they stay above the limit, the connections that hold most are reset.
+///
+/// Once the first receive buffers alone could fill the limit, new sockets begin with smaller ones.
+/// Sockets of NIO cannot be measured, so they get a fixed size if there are many.
+///
+/// Used on the node's event loop.
+public final class SocketMemory {
+    private static final int UNSENT_BYTES_MAX = 128 * 1024;
+    /// The default of Linux.
+    private static final int FIRST_RECEIVE_BYTES = 128 * 1024;
+    /// Holds the first flight of a connection.
+    private static final int SHARE_BYTES_MIN = 32 * 1024;
+    /// A buffer reaches about this size by itself.
+    private static final int TUNED_BYTES = 4 << 20;
+    private static final long ROUND_NANOS = Duration.ofMillis(100).toNanos();
+    /// Each takes a system call.
+    private static final int TICK_SOCKETS_MAX = 64;
+    private static final long UNREAD_REPLIES_NANOS = Duration.ofSeconds(1).toNanos();
+    /// Requests wait because of the node, and a failover must not cost their connections.
+    private static final long UNREAD_REQUESTS_NANOS = Duration.ofSeconds(15).toNanos();
+    private static final Logger log = LoggerFactory.getLogger(SocketMemory.class);
+
+    private final long bytesMax;
+    private final Ticker clock;
+    private final List<ClientPort<?>> ports = new ArrayList<>();
+    private final RateLimitedLogger resets = new RateLimitedLogger(log);
+    /// The rest of this round.
+    private final Deque<ClientConnection> unmeasured = new ArrayDeque<>();
+    /// The sockets that have held bytes in this round.
+    private final List<Holder> holders = new ArrayList<>();
+    /// The former capacity of the sockets that have shrunk.
+    private final Map<Channel, Sizes> shrunk = new HashMap<>();
+    private long roundBeganNanos;
+    /// As of the last round.
+    private long bytes;
+    /// Null while the sockets are within the limit.
+    private @Nullable Long overSinceNanos;
+    private boolean isCrowded;
+
+    private record Holder(ClientConnection connection, Usage usage) {}
+
+    public SocketMemory(long bytesMax, Ticker clock) {
+        this.bytesMax = bytesMax;
+        this.clock = clock;
+        this.roundBeganNanos = clock.nanoTime();
+    }
+
+    void add(ClientPort<?> port) {
+        ports.add(port);
+    }
+
+    /// Called when a port has counted a new connection.
+    void onOpened(Channel socket) {
+        if (!(socket instanceof SocketChannel)) return;
+        long share = bytesMax / 4 / ports.stream().mapToInt(ClientPort::connectionCount).sum();
+        if (SocketBuffers.isMeasurable(socket)) {
+            int unsent = Math.clamp(share, SHARE_BYTES_MIN, UNSENT_BYTES_MAX);
+            ClientSocket.of(socket).onSocketLoop(() -> SocketBuffers.limitUnsent(socket, unsent));
+            if (!isCrowded && 4 * share < FIRST_RECEIVE_BYTES) {
+                isCrowded = true;
+                ports.forEach(port -> port.setFirstReceiveBuffer(SHARE_BYTES_MIN));
+            }
+        } else if (share < TUNED_BYTES) {
+            int each = (int) Math.max(share / 2, FIRST_RECEIVE_BYTES);
+            ClientSocket.of(socket)
+                    .onSocketLoop(() -> SocketBuffers.fix(socket, new Sizes(each, each)));
+        }
+    }
+
+    /// Called at each tick of the node.
+    public void onTick() {
+        if (unmeasured.isEmpty()) {
+            if (clock.nanoTime() - roundBeganNanos < ROUND_NANOS) return;
+            roundBeganNanos = clock.nanoTime();
+            ports.forEach(port -> unmeasured.addAll(port.connections()));
+        }
+        for (int i = 0; i < TICK_SOCKETS_MAX && !unmeasured.isEmpty(); i++)
+            measure(unmeasured.removeFirst());
+        if (unmeasured.isEmpty()) endRound();
+    }
+
+    private void measure(ClientConnection connection) {
+        var socket = connection.channel();
+        var usage = SocketBuffers.isMeasurable(socket) ? SocketBuffers.measure(socket) : null;
+        if (usage == null) return;
+        if (usage.held().total() > 0)
+            holders.add(new Holder(connection, usage));
+        else if (bytes < bytesMax / 4) restore(socket);
+    }
+
+    private void endRound() {
+        shrunk.keySet().removeIf(socket -> !socket.isOpen());
+        holders.removeIf(each -> !each.connection.channel().isOpen());
+        bytes = holders.stream().mapToLong(each -> each.usage.held().total()).sum();
+        for (var each : holders) {
+            if (bytes > bytesMax / 2 || shrunk.containsKey(each.connection.channel()))
+                resize(each);
+        }
+        resetIfOverLimit();
+        holders.clear();
+    }
+
+    /// Gives a socket its share, which grows as other sockets become empty.
+    private void resize(Holder holder) {
+        int share = Math.clamp(bytesMax / 2 / holders.size(), SHARE_BYTES_MIN, Integer.MAX_VALUE);
+        var socket = holder.connection.channel();
+        var former = shrunk.getOrDefault(socket, holder.usage.capacity());
+        var smaller = new Sizes(Math.min(share, former.receiving()),
+                Math.min(share, former.sending()));
+        if (smaller.equals(former)) {
+            restore(socket);
+            return;
+        }
+        shrunk.put(socket, former);
+        ClientSocket.of(socket).onSocketLoop(() -> SocketBuffers.fix(socket, smaller));
+    }
+
+    /// Linux enlarges a receive buffer only when it sees a higher rate than ever before, which a
+    /// small one prevents.
+    private void restore(Channel socket) {
+        var former = shrunk.remove(socket);
+        if (former == null) return;
+        ClientSocket.of(socket).onSocketLoop(() -> {
+            SocketBuffers.fix(socket, former);
+            SocketBuffers.resumeTuning(socket);
+        });
+    }
+
+    private void resetIfOverLimit() {
+        if (bytes <= bytesMax) {
+            overSinceNanos = null;
+            return;
+        }
+        if (overSinceNanos == null) overSinceNanos = clock.nanoTime();
+        long overNanos = clock.nanoTime() - overSinceNanos;
+        if (overNanos >= UNREAD_REPLIES_NANOS) resetLargest(Sizes::sending);
+        if (overNanos >= UNREAD_REQUESTS_NANOS) resetLargest(Sizes::receiving);
+    }
+
+    /// Ends when the sockets are within the limit, or this direction is within half of it.
+    private void resetLargest(ToIntFunction<Sizes> direction) {
+        ToIntFunction<Holder> held = each -> direction.applyAsInt(each.usage.held());
+        long ofDirection = holders.stream().mapToLong(held::applyAsInt).sum();
+        holders.sort(Comparator.comparingInt(held));
+        while (bytes > bytesMax && ofDirection > bytesMax / 2) {
+            var largest = holders.removeLast();
+            resets.warn("resetting the connection from {}, whose socket holds {} bytes: the sockets"
+                    + " of all clients exceed the limit of {} bytes, which --memory-limit raises",
+                    largest.connection.channel().remoteAddress(), largest.usage.held().total(),
+                    bytesMax);
+            ofDirection -= held.applyAsInt(largest);
+            bytes -= largest.usage.held().total();
+            largest.connection.reset();
+        }
+    }
+}
