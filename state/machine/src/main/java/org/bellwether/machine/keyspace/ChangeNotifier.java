@@ -1,6 +1,8 @@
 package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
@@ -37,7 +39,8 @@ public final class ChangeNotifier {
     private final List<Long> changedLeases = new ArrayList<>(0);
     private @Nullable HistoryWriter history;
 
-    private record Message(Bytes channel, Bytes content) {}
+    /// @param number its place among all changes and messages
+    private record Message(int number, Bytes channel, Bytes content) {}
 
     @FunctionalInterface
     private interface Notification {
@@ -164,7 +167,7 @@ public final class ChangeNotifier {
 
     /// Adds a message of a script. It is kept also if there is no follower.
     public void publish(Bytes channel, Bytes message) {
-        messages.add(new Message(channel, message));
+        messages.add(new Message(size(), channel, message));
         keptBytes += channel.length() + HeapSizes.ofArray(message.length());
     }
 
@@ -179,15 +182,20 @@ public final class ChangeNotifier {
             notifications.get(previewed++).sendTo(follower);
     }
 
-    /// Sends one of the changes, or of the messages, which come after them.
+    /// Sends one of the changes, or of the messages, in the order in which they were made.
     ///
     /// @param number below [#size]
     public void send(int number, List<ChangeFeed.Follower> followers, Messages.Listener listener) {
-        if (number < notifications.size()) {
+        int found = messages.isEmpty()
+                ? -1
+                : Collections.binarySearch(messages, new Message(number, Bytes.EMPTY, Bytes.EMPTY),
+                        Comparator.comparingInt(Message::number));
+        if (found < 0) {
+            int messagesBefore = -found - 1;
             for (var follower : followers)
-                notifications.get(number).sendTo(follower);
+                notifications.get(number - messagesBefore).sendTo(follower);
         } else {
-            var message = messages.get(number - notifications.size());
+            var message = messages.get(found);
             listener.published(message.channel, message.content);
         }
     }
