@@ -11,7 +11,6 @@ import java.net.InetAddress;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Bytes;
@@ -20,7 +19,6 @@ import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.resp.config.SaveRule;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,9 +90,44 @@ class RedisConfTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"100,", "5000,", "5001, PT5.001S", "600000, PT1M", "0, PT1M"})
-    void theTimeOfScriptsOnlyRises(String millis, @Nullable Duration expected) {
-        assertEquals(expected, parse("--busy-reply-threshold", millis).scriptTime());
+    @ValueSource(strings = {"backupdirname \"backupdir\"", "off-cpu-tracking yes", "hz 10",
+            "maxmemory-scripts 10%", "lua-time-limit 100", "logfile \"\"", "pidfile /run/redis.pid",
+            "appendfsync always", "masterauth --x", "masteruser user", "tls-key-file-pass x",
+            "min-slaves-max-lag 10", "client-output-buffer-limit normal 0 0 0",
+            "bgsave_cpulist 1", "search.timeout 5", "of-a-later-release a b -1"})
+    void anyOtherOptionIsIgnored_andKnownByItsNameAlone(String line) throws IOException {
+        assertEquals(List.of(line.split(" ", 2)[0]), parse(save("redis.conf", line)).ignored());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"requirepas, requirepass", "require_pass, requirepass", "password, requirepass",
+            "requirepassword, requirepass", "reqiurepass, requirepass", "bnid, bind", "dirs, dir",
+            "protectedmode, protected-mode", "append-only, appendonly", "inculde, include",
+            "acl-file, aclfile", "slave-of, replicaof", "max-memory, maxmemory"})
+    void aNearMissOfAProtectiveOptionIsRefused(String typed, String meant) {
+        assertEquals("argument 1: unknown option (did you mean '" + meant + "'?)",
+                assertThrows(Failure.class, () -> parse("--" + typed, "x")).getMessage());
+    }
+
+    @Test
+    void oneStartNamesAllErrors() throws IOException {
+        var file = save("redis.conf", """
+                logfile "open
+                requirepass
+                hz 10
+                apendonly yes
+                loadmodule json.so
+                """);
+        var refusal = assertThrows(Failure.class, () -> parse(file, "--unixsocket", "redis.sock"));
+        assertEquals("""
+                the configuration has 5 errors:
+                  FILE, line 1: unbalanced quotes
+                  FILE, line 2: requirepass: its value is missing; write "" for an empty one
+                  FILE, line 4: unknown option (did you mean 'appendonly'?)
+                  FILE, line 5: loadmodule: Bellwether does not support this option; \
+                there are no modules
+                  argument 2: unixsocket: Bellwether does not support this option; \
+                clients must connect by TCP""".replace("FILE", file), refusal.getMessage());
     }
 
     @ParameterizedTest
@@ -125,6 +158,7 @@ class RedisConfTest {
             "requirepass secret # comment", "requirepass \"secret", "requirepass 'secret's",
             "requirepass\u00a0secret", "loglevel notice --requirepass secret", "dir missing",
             "save 60 1 --requirepass secret", "logfile '--requirepass secret'", "dbfilename a/b",
+            "hz 10 requirepass secret", "hz 10 # comment", "requirepasssecret x",
             "include redis.conf", "include missing.conf", "protected-mode off", "bind \"\""})
     void whatCannotBeHonouredIsRefused_withoutShowingAPassword(String line) throws IOException {
         var file = save("redis.conf", line);

@@ -28,7 +28,7 @@ public final class ClosestName {
     }
 
     /// Returns the Levenshtein distance: how many characters must be added, removed or replaced.
-    static int changes(String from, String to) {
+    public static int changes(String from, String to) {
         int[] row = new int[to.length() + 1];
         for (int j = 0; j <= to.length(); j++)
             row[j] = j;

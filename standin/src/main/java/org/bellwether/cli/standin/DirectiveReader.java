@@ -25,19 +25,18 @@ final class DirectiveReader {
 
     private final List<Directive> directives = new ArrayList<>();
     private final String source;
+    private final Refusals refusals;
     private final int firstOption;
     private Path dir;
     private boolean namesDir;
     private int files;
 
-    /// @throws Failure if a file cannot be read, or the syntax is wrong
-    DirectiveReader(List<String> arguments, Path workingDir) {
-        this(arguments, workingDir, "");
-    }
-
-    /// @param source precedes the number of an argument in errors
-    DirectiveReader(List<String> arguments, Path workingDir, String source) {
+    /// @param source   precedes the number of an argument in errors
+    /// @param refusals gets the malformed lines of files
+    /// @throws Failure if a file cannot be read, or an argument is malformed
+    DirectiveReader(List<String> arguments, Path workingDir, String source, Refusals refusals) {
         this.source = source;
+        this.refusals = refusals;
         dir = workingDir;
         int first = 0;
         int end = arguments.size();
@@ -107,7 +106,9 @@ final class DirectiveReader {
         var lines = contentOf(file).lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             var origin = file + ", line " + (i + 1);
-            var words = new ConfigLine(lines.get(i), origin).words();
+            var line = new ConfigLine(lines.get(i), origin);
+            var words = new ArrayList<Bytes>();
+            refusals.collect(() -> words.addAll(line.words()));
             if (!words.isEmpty()) add(Directive.of(words, origin));
         }
     }

@@ -1,13 +1,16 @@
 package org.bellwether.cli.standin;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
+import org.bellwether.cli.terminal.ClosestName;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.jspecify.annotations.Nullable;
 
-/// The options of Redis and Valkey that a node does not follow. It may ignore those that tune
-/// Redis's own machinery, and those that leave a missing feature turned off.
+/// The options of Redis and Valkey that a node does not follow. Each of their releases adds some, so
+/// it ignores all but those that turn a missing feature on, and those that look like a mistake.
 final class ForeignOptions {
     private static final String USERS = "use requirepass, or create users with `bell user add`";
     private static final String NODES = "to run several nodes, set BELLWETHER_NODES";
@@ -28,32 +31,16 @@ final class ForeignOptions {
             new MissingFeature("import-mode", "no", "use `bell import`"),
             new MissingFeature("socket-mark-id", "0", "sockets are not marked"));
 
-    private static final Pattern IGNORED_LISTS = Pattern.compile("""
-            client-output-buffer-limit | oom-score-adj-values | shutdown-on-sig(int|term)
-            | latency-tracking-info-percentiles | rdma-bind""", Pattern.COMMENTS);
-
-    private static final Pattern IGNORED = Pattern.compile("""
-            # Persistence
-            (aof|auto-aof|rdb)-.+ | appendfsync | no-appendfsync-on-rewrite | rdbchecksum
-            | rdbcompression | stop-writes-on-bgsave-error | sanitize-dump-payload | key-load-delay
-            # Memory and encodings
-            | (active|array|hash|hll|lazyfree|lfu|list|set|stream|vset|zset)-.+ | activedefrag
-            | activerehashing | disable-thp | jemalloc-bg-thread | key-memory-histograms
-            | maxmemory-(clients|eviction-tenacity) | oom-score-adj | tracking-table-max-keys
-            # The process and its log
-            | (commandlog|crash|io-threads|log|slowlog-entry|syslog)-.+ | .+[-_]cpulist | io-threads
-            | always-show-logo | daemonize | (dynamic-)?hz | hide-user-data-from-log | logfile
-            | loglevel | ignore-warnings | latency-tracking | locale-collate | pidfile | supervised
-            | proc-title-template | shutdown-timeout | use-exit-on-panic | watchdog-period
-            # Clients and scripts
-            | busy-reply-threshold | client-query-buffer-limit | extended-redis-compatibility
-            | lookahead | lua-(replicate-commands|time-limit) | max-new-.+ | maxclients | mptcp
-            | prefetch-batch-max-size | proto-max-bulk-len | tcp-(backlog|keepalive)
-            # Details of the missing features
-            | (cluster|rdma|repl|replica|slot-migration|tls)-.+ | (master|primary)(auth|user)
-            | acl-pubsub-default | availability-zone | bind-source-addr | min-replicas-max-lag
-            | dual-channel-replication-enabled | propagation-error-behavior | unixsocket(group|perm)
-            | enable-(debug-command|module-command|protected-configs)""", Pattern.COMMENTS);
+    /// Without one of these, a node would be open to more clients, or use other data.
+    private static final List<String> PROTECTIVE = List.of("requirepass", "protected-mode", "bind",
+            "port", "user", "aclfile", "tls-port", "rename-command", "include", "dir", "dbfilename",
+            "appendonly", "appendfilename", "appenddirname", "aof-load-truncated", "save",
+            "maxmemory", "maxmemory-policy", "min-replicas-to-write", "replicaof");
+    /// What clients and images call `requirepass`.
+    private static final Pattern PASSWORD = Pattern
+            .compile("requirepass.*|(require|redis|valkey)?(auth|pass(word|wd)?)");
+    /// From this length on, a name is still recognised with two wrong letters.
+    private static final int LONG_NAME = 8;
 
     /// @param off the value that turns the feature off; null if there is none
     private record MissingFeature(String option, @Nullable String off, String advice) {}
@@ -65,21 +52,38 @@ final class ForeignOptions {
         return directive.name().replace("slave", "replica");
     }
 
-    /// Also checks the number of values, so that an ignored option cannot hide the next one.
-    ///
-    /// @throws Failure if the option is unknown or malformed
-    static void requireKnown(Directive directive) {
+    /// @throws Failure if ignoring the line could drop an option that the user has meant
+    static void requireWellFormed(Directive directive) {
         var name = currentName(directive);
-        if (!name.matches("[a-z0-9_-]+")) throw unknown(directive);
         if (MISSING.stream().anyMatch(feature -> feature.option.equals(name))) return;
-        if (IGNORED_LISTS.matcher(name).matches()) {
-            if (directive.list().stream().anyMatch(word -> word.startsWith("--")))
+        // Such a word may be a password on a wrapped line, or `requirepass=PASSWORD`.
+        if (!name.matches("[a-z][a-z0-9_.-]*") || directive.values().isEmpty())
+            throw unnamed(directive, "expected an option, an ASCII space and its value");
+        var meant = protectiveOptionLike(name);
+        if (meant != null)
+            throw unnamed(directive, "unknown option (did you mean '" + meant + "'?)");
+        var words = directive.list();
+        if (words.size() > 1 && words.stream().anyMatch(word -> word.matches("--[a-zA-Z].*")))
+            throw directive.refusal("another option is among its values");
+        for (var value : directive.values().subList(1, directive.values().size())) {
+            if (PROTECTIVE.contains(value.toUtf8().toLowerCase(Locale.ROOT)))
                 throw directive.refusal("another option is among its values");
-        } else if (!IGNORED.matcher(name).matches()) {
-            throw unknown(directive);
-        } else if (directive.text().matches("(?s)(.*\\s)?--[\\w-]+\\s.*")) {
-            throw directive.refusal("another option is within its value");
+            if (value.toUtf8().startsWith("#"))
+                throw directive.refusal("put a comment on a line of its own");
         }
+    }
+
+    private static @Nullable String protectiveOptionLike(String name) {
+        var typed = name.replaceAll("[_.-]", "");
+        if (PASSWORD.matcher(typed).matches()) return "requirepass";
+        return PROTECTIVE.stream().filter(option -> isNear(typed, option.replace("-", "")))
+                .findFirst().orElse(null);
+    }
+
+    private static boolean isNear(String typed, String option) {
+        return ClosestName.changes(typed, option) <= (option.length() < LONG_NAME ? 1 : 2)
+                || Arrays.equals(typed.chars().sorted().toArray(),
+                        option.chars().sorted().toArray());
     }
 
     /// @throws Failure if the option turns a missing feature on
@@ -92,11 +96,8 @@ final class ForeignOptions {
         }
     }
 
-    /// A word without a value may be a password on a wrapped line, or `requirepass=PASSWORD`.
-    private static Failure unknown(Directive directive) {
-        return directive.name().matches("[a-z-]+") && !directive.values().isEmpty()
-                ? directive.refusal("unknown option; correct or remove it")
-                : new Failure(Exit.USAGE,
-                        directive.origin() + ": expected an option, an ASCII space and its value");
+    /// Omits the name, because a lost space makes a password a part of it.
+    private static Failure unnamed(Directive directive, String why) {
+        return new Failure(Exit.USAGE, directive.origin() + ": " + why);
     }
 }

@@ -1,7 +1,6 @@
 package org.bellwether.cli.standin;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -10,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Setting;
@@ -18,7 +18,6 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.security.PasswordHash;
 import org.bellwether.frontend.security.PortPassword;
-import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.resp.commands.AllCommands;
 import org.bellwether.resp.config.NetworkReach;
 import org.bellwether.resp.config.RedisConf;
@@ -35,7 +34,6 @@ final class RedisOptions {
     private final Map<String, Directive> ignored = new TreeMap<>();
     private final List<Directive> users = new ArrayList<>();
     private final Set<String> disabledCommands = new HashSet<>();
-    private @Nullable Directive scriptTime;
     /// Null without the option.
     private @Nullable List<SaveRule> saveRules;
     private int minReplicas;
@@ -51,16 +49,17 @@ final class RedisOptions {
     private String appenddirname = "appendonlydir";
     private boolean aofLoadTruncated = true;
 
-    /// @throws Failure if an option is invalid, or cannot be honoured and must not be ignored
-    RedisOptions(List<Directive> directives, Path dir, boolean protectedByDefault) {
+    /// @param refusals gets each option that is invalid, or cannot be honoured and must not be ignored
+    RedisOptions(List<Directive> directives, Path dir, boolean protectedByDefault,
+            Refusals refusals) {
         this.dir = dir;
         protectedMode = protectedByDefault;
-        directives.forEach(this::apply);
-        users.stream().filter(user -> !restatesPassword(user))
-                .forEach(ForeignOptions::requireHarmless);
-        ignored.values().forEach(ForeignOptions::requireHarmless);
-        if (scriptTime != null && scriptTime() == null) ignored.put(scriptTime.name(), scriptTime);
-        if (port == 0) throw new Failure(Exit.USAGE, "port 0 leaves clients no way to connect");
+        directives.forEach(directive -> refusals.collect(() -> apply(directive)));
+        Stream.concat(users.stream().filter(user -> !restatesPassword(user)),
+                ignored.values().stream())
+                .forEach(unused -> refusals.collect(() -> ForeignOptions.requireHarmless(unused)));
+        if (port == 0)
+            refusals.add(new Failure(Exit.USAGE, "port 0 leaves clients no way to connect"));
     }
 
     private void apply(Directive directive) {
@@ -77,10 +76,6 @@ final class RedisOptions {
             case "aof-load-truncated" -> aofLoadTruncated = directive.isYes();
             case "save" -> addSaveRules(directive);
             case "rename-command" -> disable(directive);
-            case "lua-time-limit", "busy-reply-threshold" -> {
-                ForeignOptions.requireKnown(directive);
-                scriptTime = directive;
-            }
             case "min-replicas-to-write", "min-slaves-to-write" ->
                 minReplicas = directive.text().equals("0") ? 0 : directive.number(Short.MAX_VALUE);
             case "databases" -> {
@@ -121,7 +116,7 @@ final class RedisOptions {
     private void applyOther(Directive directive) {
         var setting = Setting.named(directive.name());
         if (setting == null) {
-            ForeignOptions.requireKnown(directive);
+            ForeignOptions.requireWellFormed(directive);
             ignored.put(ForeignOptions.currentName(directive), directive);
             return;
         }
@@ -184,18 +179,6 @@ final class RedisOptions {
 
     Set<String> disabledCommands() {
         return Set.copyOf(disabledCommands);
-    }
-
-    /// Redis lets a script run on after its limit, so a lower one must not stop scripts here.
-    ///
-    /// @return null unless the options raise the limit
-    @Nullable
-    Duration scriptTime() {
-        if (scriptTime == null || !scriptTime.text().matches("[0-9]{1,18}")) return null;
-        var time = Duration.ofMillis(Long.parseLong(scriptTime.text()));
-        if (time.isZero() || time.compareTo(MaintenanceConfig.SCRIPT_TIME_MAX) > 0)
-            return MaintenanceConfig.SCRIPT_TIME_MAX;
-        return time.compareTo(NodeLimits.PROGRAM_TIME) > 0 ? time : null;
     }
 
     /// Returns why a quorum of so many voters is less than `min-replicas-to-write`; null if it is

@@ -94,9 +94,6 @@ public final class RedisServerCommand implements Runnable {
         if (!joins(all) && !has(all, "--new")) all.add("--new");
         if (!variables.containsKey("BELLWETHER_DROP_IN") && !has(all, "--drop-in"))
             all.add("--drop-in");
-        var scriptTime = options.scriptTime();
-        if (scriptTime != null && !has(all, "--script-time"))
-            all.add("--script-time=" + scriptTime.toMillis() + "ms");
         var warning = sources.warning();
         if (warning != null) System.err.println("bell: " + warning);
         return all;

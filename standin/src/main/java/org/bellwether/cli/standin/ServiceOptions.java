@@ -36,6 +36,7 @@ final class ServiceOptions {
     private final Consumer<String> warnings;
     private final @Nullable ImageVolumes image;
     private final ImageSettings settings;
+    private final Refusals refusals = new Refusals();
     /// Whether the operator has turned off a variable that has a password.
     private boolean dropsPassword;
 
@@ -57,10 +58,14 @@ final class ServiceOptions {
     /// @throws Failure if the node must not start
     RedisOptions read(List<String> arguments) {
         try {
-            return merge(new DirectiveReader(arguments, workingDir));
+            var options = merge(new DirectiveReader(arguments, workingDir, "", refusals));
+            if (refusals.isEmpty()) return options;
         } catch (IOException failed) {
-            throw new Failure(Exit.USAGE, "cannot read " + FailureReason.of(failed));
+            refusals.add(new Failure(Exit.USAGE, "cannot read " + FailureReason.of(failed)));
+        } catch (Failure refused) {
+            refusals.add(refused);
         }
+        throw refusals.joined();
     }
 
     /// @throws Failure if the node has lost its password, perhaps because a variable is unset
@@ -86,9 +91,9 @@ final class ServiceOptions {
         // As in the other images, the command's file replaces the mounted ones.
         var files = command.ofFiles().isEmpty() ? settings.files() : List.<Path>of();
         for (var file : files)
-            added.add(new DirectiveReader(List.of(file.toString()), workingDir));
+            added.add(new DirectiveReader(List.of(file.toString()), workingDir, "", refusals));
         settings.arguments().forEach((name, arguments) -> added
-                .add(new DirectiveReader(arguments, workingDir, name + ", ")));
+                .add(new DirectiveReader(arguments, workingDir, name + ", ", refusals)));
 
         var all = new ArrayList<>(settings.directives());
         all.addAll(command.ofFiles());
@@ -103,7 +108,8 @@ final class ServiceOptions {
         if (isBitnami
                 && command.ofFiles().isEmpty() && RedisFiles.usualIn(dir).hasAof())
             all.addFirst(new Directive("appendonly", List.of(Bytes.utf8("yes")), "default"));
-        var options = new RedisOptions(all, dir, !keyword(PROTECTED_MODE_DEFAULT).equals("no"));
+        var options = new RedisOptions(all, dir, !keyword(PROTECTED_MODE_DEFAULT).equals("no"),
+                refusals);
         if (!hasOption && options.hasPassword()) options.notePasswordOfImage();
         if (settings.disablesFlushdb()) options.disableFlushdb();
         return options;
@@ -145,7 +151,7 @@ final class ServiceOptions {
 
     private static @Nullable Bytes passwordIn(List<Directive> directives) {
         return directives.reversed().stream().filter(each -> each.name().equals("requirepass"))
-                .findFirst().map(Directive::value).orElse(null);
+                .flatMap(each -> each.values().stream()).findFirst().orElse(null);
     }
 
     private Path chooseDir(DirectiveReader command, List<DirectiveReader> added)

@@ -138,12 +138,11 @@ class RedisServerCommandTest {
     }
 
     @Test
-    void optionsDisableCommands_andRaiseTheTimeOfScripts() throws IOException {
+    void optionsDisableCommands() throws IOException {
         try (var node = start(port, List.of(), "--rename-command", "KEYS", "", "--rename-command",
                 "eval", "",
-                "--rename-command", "DEBUG", "", "--lua-time-limit", "30000");
+                "--rename-command", "DEBUG", "");
                 var client = connect(node, port)) {
-            assertEquals(Map.of("lua-time-limit", "30000"), client.configGet("lua-time-limit"));
             var refusal = assertThrows(JedisDataException.class, () -> client.keys("*"));
             assertTrue(String.valueOf(refusal.getMessage()).startsWith("ERR unknown command"));
             var script = client.scriptLoad("return redis.call(ARGV[1], '*')");
