@@ -41,6 +41,7 @@ final class Bell {
     Bell() {}
 
     public static void main(String... args) {
+        ProcessTitle.hideSecrets(List.of(args));
         System.setOut(Output.standard());
         int code = execute(args);
         HttpClients.shutDownAll();

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 /// How `bell import` connects to its source.
 final class SourceOptions {
     @Option(names = "--source-password-file", paramLabel = "FILE",
-            description = "Read the source's password from the first line of this file. Unlike a password in the URL, it is not visible in the process list.")
+            description = "Read the source's password from the first line of this file.")
     private @Nullable Path passwordFile;
 
     @Option(names = "--source-ca", paramLabel = "FILE",
