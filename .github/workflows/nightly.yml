@@ -15,7 +15,7 @@ jobs:
       image: buildpack-deps:bookworm
       options: --init --privileged --cgroupns=host
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # The upgrade tests build earlier releases.
           fetch-depth: 0

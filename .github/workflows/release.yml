@@ -20,19 +20,19 @@ jobs:
       image: buildpack-deps:bookworm
       options: --init --privileged
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # Results count only for commits in the history.
           fetch-depth: 0
       - uses: ./.github/actions/setup
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
       - run: apt-get install -qq buildah
       # It checks the committed results in .ci/results.
       - run: packaging/release "$GITHUB_REF_NAME"
         env:
           # The default, overlay, does not work on a container's own file system.
           STORAGE_DRIVER: vfs
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ runner.arch }}
           path: target/release
@@ -43,7 +43,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
       - working-directory: X64
         env:
           GH_TOKEN: ${{ github.token }}

@@ -8,15 +8,15 @@ runs:
         git config --global --add safe.directory '*'
         apt-get update -qq
         apt-get install -qq --no-install-recommends maven
-    - uses: actions/setup-java@v5
+    - uses: actions/setup-java@v6
       with:
         distribution: temurin
         java-version: 25
     - shell: bash
       run: build/install-maven /opt/maven && echo /opt/maven/bin >>"$GITHUB_PATH"
-    - uses: actions/setup-node@v5
+    - uses: actions/setup-node@v7
       with:
         node-version: 26
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
