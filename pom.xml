@@ -199,8 +199,7 @@
         <artifactId>java-uuid-generator</artifactId>
         <version>${uuid.generator.version}</version>
       </dependency>
-      <!-- Tables that are larger than memory. The classifier selects the jar for one operating system, with all its
-           CPUs: 36 MB for Linux with glibc, instead of 101. -->
+      <!-- Tables that are larger than memory. The classifier selects the jar for Linux with glibc: 36 MB instead of 101. -->
       <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
@@ -464,6 +463,11 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>3.11.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.2.0</version>
         </plugin>
@@ -596,7 +600,8 @@
         </os>
       </activation>
       <properties>
-        <rocksdb.platform>osx</rocksdb.platform>
+        <!-- RocksDB has no jar for macOS alone. The one without a classifier has all systems. -->
+        <rocksdb.platform/>
       </properties>
     </profile>
 

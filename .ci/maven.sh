@@ -83,12 +83,20 @@ run_built_tests() { # MAVEN OPTIONS
     run_tests -pl '!.' jar:jar jar:test-jar@fixtures surefire:test "$@"
 }
 
+# Downloads what the builds for macOS and arm64 need, so that a missing artifact fails here too.
+resolve_other_platforms() {
+    maven -q -Pmacos,other-platforms -pl '!.' jar:jar jar:test-jar@fixtures dependency:resolve && return
+    reason="a dependency of another platform is missing"
+    return 1
+}
+
 test_usual() { # [MAVEN OPTIONS]
     # The checks run in the compiler, which would leave out the classes of an earlier build.
     rm -rf ./{*,*/*}/target/{classes,test-classes,maven-status}
     is_built=false
     run_tests verify -Pchecks "$@" || return
     is_built=true
+    resolve_other_platforms || return
     run_built_tests -Pintegration -Dgroups=integration "$@"
 }
 

@@ -74,6 +74,36 @@
     </plugins>
   </build>
   <profiles>
+    <!-- The plugin chooses protoc by the machine. .ci/run checks that the others exist too. -->
+    <profile>
+      <id>other-platforms</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protoc</artifactId>
+          <version>${protobuf.version}</version>
+          <type>exe</type>
+          <classifier>linux-aarch_64</classifier>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protoc</artifactId>
+          <version>${protobuf.version}</version>
+          <type>exe</type>
+          <classifier>osx-aarch_64</classifier>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protoc</artifactId>
+          <version>${protobuf.version}</version>
+          <type>exe</type>
+          <classifier>osx-x86_64</classifier>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- Fixtures of other modules, which exist only where tests are compiled. -->
     <profile>
       <id>tests</id>

@@ -37,7 +37,7 @@ class TestRunnerTest {
     /// Logs its step. The environment variable with the name of the step chooses the outcome.
     private static final String MAVEN = """
             #!/usr/bin/env bash
-            [[ "$*" =~ (package|verify|integration|sampled|one|two|three) ]]
+            [[ "$*" =~ (package|verify|resolve|integration|sampled|one|two|three) ]]
             step="${BASH_REMATCH[1]}"
             echo "$step" >>../steps
             mkdir -p module/target/surefire-reports
@@ -75,6 +75,7 @@ class TestRunnerTest {
     @ParameterizedTest
     @CsvSource({"verify=skipped, skipped tests in SomeTest",
             "integration=skipped, skipped tests in SomeTest", "verify=crash, Maven failed",
+            "resolve=crash, a dependency of another platform",
             "integration=nothing, no test ran", "sampled=failure, failures in SomeTest"})
     void ciFailsAndNamesTheCause(String outcome, String cause) throws IOException {
         expect("failed .* " + cause, run(1, outcome + " .ci/run"));
@@ -83,7 +84,7 @@ class TestRunnerTest {
     @Test
     void aCommitGetsTheSamples_ifTheMachineCanRunThem() throws IOException {
         run(0, ".ci/run");
-        assertEquals(List.of("verify", "integration", "sampled"), takeSteps());
+        assertEquals(List.of("verify", "resolve", "integration", "sampled"), takeSteps());
         expect("samples +not run .*conda-forge",
                 run(0, "echo 'samples conda A:absent:absent' >>.ci/parts; .ci/run"));
         expect("samples +not run .*it needs",
@@ -111,7 +112,7 @@ class TestRunnerTest {
     @Test
     void aReleaseResumesAfterAnInterruption_alsoInANewClone() throws IOException {
         interrupt("two=hang .ci/run release");
-        assertEquals(List.of("verify", "integration", "one", "two"), takeSteps());
+        assertEquals(List.of("verify", "resolve", "integration", "one", "two"), takeSteps());
         long child = Long.parseLong(Files.readString(dir.resolve("child")).strip());
         Await.until("the test's process to end", () -> ProcessHandle.of(child).isEmpty());
 
