@@ -1,15 +1,23 @@
 package org.bellwether.cli.security;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Base64;
 import java.util.HashMap;
+import java.util.Map;
+import org.bellwether.api.Bytes;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.MembershipRequests;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.serve.SecurityOptions;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.frontend.tls.SealingKey;
+import org.bellwether.http.routes.SecurityRoutes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -63,9 +71,24 @@ public final class SecureCommand implements Runnable {
         var password = secrets.adminPassword();
         if (password != null) body.put("password", password);
         var generated = GeneratedPassword.addTo(body);
-        GeneratedPassword.send(client, Call.json("POST", SecurityStatus.PATH + "/enable", body),
+        var offer = client.ask(Call.get(SecurityStatus.PATH + "/public-key"));
+        GeneratedPassword.send(client.only(offer.node()), Call.json("POST",
+                SecurityStatus.PATH + "/enable", Map.of("sealed_b64", seal(body, offer))),
                 generated);
         System.out.println("made a certificate authority and an administrator, shown only once: "
                 + SecurityOptions.describeAdmin(generated));
+    }
+
+    /// An open cluster has no TLS, so the secrets are encrypted for the node's public key.
+    private static String seal(Map<String, String> body, NodeClient.Answer offer) {
+        if (offer.status() == 404) throw new Failure(Exit.NO, SecurityRoutes.NEEDS_UPGRADE);
+        var key = NodeJson.text(NodeJson.object(offer), "public_key_b64");
+        try {
+            return Base64.getEncoder().encodeToString(SealingKey.seal(
+                    NodeJson.write(body).getBytes(UTF_8),
+                    Bytes.wrap(Base64.getDecoder().decode(key))));
+        } catch (IllegalArgumentException garbled) {
+            throw new Failure(Exit.UNAVAILABLE, offer.node() + " has sent an invalid public key");
+        }
     }
 }

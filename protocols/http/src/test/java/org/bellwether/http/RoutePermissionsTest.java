@@ -71,7 +71,7 @@ class RoutePermissionsTest {
                 "POST /v1/cluster/init", "POST /v1/cluster/transfer", "PUT /v1/cluster/voters",
                 "PUT /v1/cluster/lease", "POST /v1/cluster/upgrade", "GET /v1/backup",
                 "POST /v1/verify", "GET /v1/security", "GET /v1/security/ca.key",
-                "POST /v1/security/enable",
+                "GET /v1/security/public-key", "POST /v1/security/enable",
                 "POST /v1/security/require", "POST /v1/security/rotate", "GET /v1/audit",
                 "GET /v1/users", "GET /v1/invitations", "POST /v1/invitations",
                 "GET /v1/settings", "PUT /v1/settings", "GET /v1/keys/largest",

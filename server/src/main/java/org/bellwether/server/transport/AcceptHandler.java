@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
+import org.bellwether.api.Bytes;
 import org.bellwether.frontend.connections.FatalErrors;
 import org.bellwether.transport.BadFrameException;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +87,9 @@ final class AcceptHandler extends ByteToMessageDecoder {
 
     private void welcome(ChannelHandlerContext context, Hello hello, LinkSecurity security) {
         finish();
-        var _ = context.writeAndFlush(Unpooled.wrappedBuffer(HandshakeReply.welcome().encode()));
+        var reply = HandshakeReply
+                .welcome(security.isPlain() ? links.sealingKey().publicKey() : Bytes.EMPTY);
+        var _ = context.writeAndFlush(Unpooled.wrappedBuffer(reply.encode()));
         links.accepted(hello, context, security);
     }
 

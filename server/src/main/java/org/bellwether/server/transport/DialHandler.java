@@ -85,7 +85,7 @@ final class DialHandler extends ByteToMessageDecoder {
             var _ = context.close();
         } else if (refusal == null) {
             owner.duplicates().accepted(link.peer().id());
-            link.onWelcome(context.channel(), security);
+            link.onWelcome(context.channel(), security, reply.publicKey());
         } else {
             link.reportError("it refuses this node: " + LogSanitizer.printable(refusal));
             if (reply.isRemoval()) owner.expelled(link.peer().id());

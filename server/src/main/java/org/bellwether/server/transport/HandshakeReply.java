@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
 import org.bellwether.transport.BadFrameException;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param refusal   why the link is refused; null if it is accepted
 /// @param isRemoval whether the reason is that the dialing node was removed from the cluster
-record HandshakeReply(int protocol, @Nullable String refusal, boolean isRemoval) {
+/// @param publicKey for [SealedFrames]. It stands in place of the reason, which earlier releases ignore
+///                  in a welcome. Empty with TLS, and from those releases
+record HandshakeReply(int protocol, @Nullable String refusal, boolean isRemoval, Bytes publicKey) {
     static final int HEAD_BYTES = 13;
     static final int REASON_BYTES_MAX = 512;
     /// The beginning of a refusal.
@@ -25,8 +28,12 @@ record HandshakeReply(int protocol, @Nullable String refusal, boolean isRemoval)
     private static final int REMOVED = 2;
     private static final String REPLACED = "`bell recover` has replaced the cluster of the caller by cluster ";
 
-    static HandshakeReply welcome() {
-        return new HandshakeReply(Hello.PROTOCOL, null, false);
+    private HandshakeReply(int protocol, String refusal, boolean isRemoval) {
+        this(protocol, refusal, isRemoval, Bytes.EMPTY);
+    }
+
+    static HandshakeReply welcome(Bytes publicKey) {
+        return new HandshakeReply(Hello.PROTOCOL, null, false, publicKey);
     }
 
     static HandshakeReply refused(String reason) {
@@ -59,7 +66,7 @@ record HandshakeReply(int protocol, @Nullable String refusal, boolean isRemoval)
     }
 
     byte[] encode() {
-        byte[] reason = refusal == null ? new byte[0] : refusal.getBytes(UTF_8);
+        byte[] reason = refusal == null ? publicKey.array() : refusal.getBytes(UTF_8);
         if (reason.length > REASON_BYTES_MAX) reason = Arrays.copyOf(reason, REASON_BYTES_MAX);
         var out = ByteBuffer.allocate(HEAD_BYTES + reason.length + 4);
         out.put(Hello.magic()).putShort((short) protocol);
@@ -87,7 +94,8 @@ record HandshakeReply(int protocol, @Nullable String refusal, boolean isRemoval)
             throw new BadFrameException("a handshake reply with a wrong checksum");
         int protocol = Short.toUnsignedInt(in.getShort(8));
         return switch (in.get(10)) {
-            case WELCOME -> new HandshakeReply(protocol, null, false);
+            case WELCOME -> new HandshakeReply(protocol, null, false,
+                    Bytes.wrap(Arrays.copyOfRange(bytes, HEAD_BYTES, HEAD_BYTES + reasonBytes)));
             case REFUSED -> new HandshakeReply(protocol, reason(bytes, reasonBytes), false);
             case REMOVED -> new HandshakeReply(protocol, reason(bytes, reasonBytes), true);
             default -> throw new BadFrameException("a handshake reply of an unknown kind");

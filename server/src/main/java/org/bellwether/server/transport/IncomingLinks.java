@@ -18,6 +18,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.frontend.connections.FatalErrors;
+import org.bellwether.frontend.tls.SealingKey;
 import org.bellwether.frontend.tls.TlsContexts.LinkFit;
 import org.bellwether.raft.Lineage;
 import org.bellwether.transport.PeerMessage;
@@ -79,6 +80,10 @@ final class IncomingLinks {
 
     LinkSecurity securityOf(Channel accepted) {
         return new LinkSecurity(owner.settings().tls(), accepted);
+    }
+
+    SealingKey sealingKey() {
+        return owner.settings().tls().sealingKey();
     }
 
     /// Closes the links that the security settings do not allow any more.
@@ -197,8 +202,8 @@ final class IncomingLinks {
         // Runs later, so that the event does not arrive while the node handles another.
         var reader = new Reader(peer, channel, hello.returnAddress(), security);
         channel.closeFuture().addListener(_ -> owner.loop().execute(() -> closed(reader)));
-        channel.pipeline().addLast(new FrameDecoder(owner.settings().limits().frameBytesMax()),
-                reader);
+        channel.pipeline().addLast(new FrameDecoder(owner.settings().limits().frameBytesMax(),
+                sealingKey()), reader);
         channel.pipeline().remove(handshake.handler());
         if (hello.isRenewal()) {
             Objects.requireNonNull(links.get(peer)).awaitEnd(reader);

@@ -28,6 +28,10 @@ final class LinkSecurity {
         this.session = TlsDetector.sessionOf(channel);
     }
 
+    boolean isPlain() {
+        return session == null;
+    }
+
     LinkFit fit() {
         var current = tls.current();
         if (current != null && !current.equals(checkedWith)) {

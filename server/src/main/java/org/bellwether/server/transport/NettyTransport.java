@@ -38,7 +38,6 @@ import org.bellwether.frontend.connections.FatalErrors;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.tls.TlsContexts.LinkFit;
 import org.bellwether.frontend.tls.TlsDetector;
-import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
@@ -314,12 +313,7 @@ public final class NettyTransport implements Transport {
     @Override
     public void send(NodeId to, PeerMessage message) {
         var link = outgoing.get(to);
-        if (link == null || !link.isUp()) return;
-        var frame = PeerCodec.encode(message);
-        boolean first = message instanceof PeerMessage.Published
-                ? link.sendDroppable(frame)
-                : link.send(frame);
-        if (first) unflushed.add(link);
+        if (link != null && link.send(message)) unflushed.add(link);
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.bellwether.api.Address;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Member;
 import org.bellwether.frontend.tls.TlsContexts.LinkFit;
 import org.bellwether.transport.Frame;
@@ -74,6 +75,8 @@ final class OutgoingLink {
     private @Nullable SendBuffer sendBuffer;
     private @Nullable Future<?> timer;
     private @Nullable LinkSecurity security;
+    /// For [SealedFrames]; empty if the peer has offered none for this connection.
+    private Bytes peerKey = Bytes.EMPTY;
     /// Whether the last attempt failed in the handshake of TLS. While TLS is optional, the peer may
     /// need a plain link to learn the security settings.
     private boolean hasTlsFailed;
@@ -247,11 +250,12 @@ final class OutgoingLink {
     }
 
     /// The peer accepted the link.
-    void onWelcome(Channel dialed, LinkSecurity ofLink) {
+    void onWelcome(Channel dialed, LinkSecurity ofLink, Bytes publicKey) {
         boolean isRenewal = dialed.equals(spare);
         if (!isRenewal && (state != State.DIALING || !dialed.equals(channel))) return;
         if (isRenewal) moveTo(dialed);
         security = ofLink;
+        peerKey = publicKey;
         if (ofLink.fit() == LinkFit.CURRENT) renewals = 0;
         state = State.UP;
         wasEverUp = true;
@@ -279,8 +283,15 @@ final class OutgoingLink {
     }
 
     /// @return whether the link must be flushed, and the caller does not know that yet
-    boolean send(Frame frame) {
+    boolean send(PeerMessage message) {
         if (state != State.UP) return false;
+        var frame = PeerCodec.encode(message);
+        return message instanceof PeerMessage.Published
+                ? sendDroppable(frame)
+                : add(frame, !peerKey.isEmpty() && SealedFrames.hasSecrets(message));
+    }
+
+    private boolean add(Frame frame, boolean isSealed) {
         var out = Objects.requireNonNull(sendBuffer);
         var limits = owner.settings().limits();
         if (frame.bytes() > limits.frameBytesMax()) {
@@ -292,7 +303,16 @@ final class OutgoingLink {
             abort("it does not read: %d bytes are waiting for it".formatted(out.bytesWaiting()));
             return false;
         }
-        out.add(frame);
+        if (isSealed) {
+            try {
+                out.add(SealedFrames.seal(frame, peerKey));
+            } catch (IllegalArgumentException invalidKey) {
+                abort(String.valueOf(invalidKey.getMessage()));
+                return false;
+            }
+        } else {
+            out.add(frame);
+        }
         boolean first = !needsFlush;
         needsFlush = true;
         return first;
@@ -302,8 +322,7 @@ final class OutgoingLink {
     /// messages of the nodes themselves, and it never closes the link.
     ///
     /// @return as [#send]
-    boolean sendDroppable(Frame frame) {
-        if (state != State.UP) return false;
+    private boolean sendDroppable(Frame frame) {
         var out = Objects.requireNonNull(sendBuffer);
         int most = owner.settings().limits().peerMessagesBytesMax();
         // The messages of one turn may exceed the limit although the socket could take them, so
@@ -322,7 +341,7 @@ final class OutgoingLink {
                     + " published messages were dropped");
             dropped = 0;
         }
-        return send(frame);
+        return add(frame, false);
     }
 
     long bytesWaiting() {

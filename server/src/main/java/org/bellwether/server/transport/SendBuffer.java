@@ -29,18 +29,27 @@ final class SendBuffer {
     }
 
     void add(Frame frame) {
-        var out = filling;
-        if (out == null || out.writableBytes() < frame.bytes()) {
-            write();
-            drop();
-            int capacity = Math.max(frame.bytes(), BUFFER_BYTES);
-            out = channel.alloc().directBuffer(capacity, capacity);
-            filling = out;
-        }
+        var out = reserve(frame.bytes());
         out.writeBytes(frame.head(), 0, frame.headBytes());
         for (byte[] payload : frame.payloads())
             out.writeBytes(payload);
-        bytesWaiting += frame.bytes();
+    }
+
+    void add(byte[] sealedFrame) {
+        reserve(sealedFrame.length).writeBytes(sealedFrame);
+    }
+
+    private ByteBuf reserve(int bytes) {
+        var out = filling;
+        if (out == null || out.writableBytes() < bytes) {
+            write();
+            drop();
+            int capacity = Math.max(bytes, BUFFER_BYTES);
+            out = channel.alloc().directBuffer(capacity, capacity);
+            filling = out;
+        }
+        bytesWaiting += bytes;
+        return out;
     }
 
     void flush() {

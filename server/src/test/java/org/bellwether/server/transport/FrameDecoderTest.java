@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import org.bellwether.api.Limits;
+import org.bellwether.frontend.tls.SealingKey;
 import org.bellwether.transport.PeerCodec;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,7 @@ class FrameDecoderTest {
     void aDeclaredLengthAllocatesNothing() {
         int bytesMax = Limits.DEFAULT.frameBytesMax();
         var buffers = new UnpooledByteBufAllocator(false);
-        var channel = new EmbeddedChannel(new FrameDecoder(bytesMax));
+        var channel = new EmbeddedChannel(new FrameDecoder(bytesMax, new SealingKey()));
         channel.config().setAllocator(buffers);
         assertFalse(channel
                 .writeInbound(buffers.buffer(4).writeInt(bytesMax - PeerCodec.LENGTH_BYTES)));

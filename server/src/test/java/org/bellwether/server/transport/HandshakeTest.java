@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.bellwether.api.Address;
+import org.bellwether.api.Bytes;
 import org.bellwether.transport.BadFrameException;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,8 @@ class HandshakeTest {
 
     @Test
     void aHandshakeReplyIsDecoded() throws BadFrameException {
-        assertEquals(HandshakeReply.welcome(), decode(HandshakeReply.welcome().encode()));
+        for (var key : List.of(Bytes.EMPTY, Bytes.utf8("key")))
+            assertEquals(HandshakeReply.welcome(key), decode(HandshakeReply.welcome(key).encode()));
         assertEquals(HandshakeReply.refused("no Ämter"),
                 decode(HandshakeReply.refused("no Ämter").encode()));
         var lengthy = decode(HandshakeReply.refused("x".repeat(10_000)).encode());

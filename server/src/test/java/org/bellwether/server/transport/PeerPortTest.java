@@ -23,9 +23,11 @@ import java.util.Random;
 import java.util.UUID;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.frontend.loop.EventLoops;
+import org.bellwether.frontend.tls.SealingKey;
 import org.bellwether.log.Identity;
 import org.bellwether.transport.Addressee;
 import org.bellwether.transport.BadFrameException;
@@ -137,8 +139,7 @@ class PeerPortTest {
     private static Socket welcomed(TestNode node, Hello hello) throws IOException {
         var caller = call(node);
         caller.getOutputStream().write(hello.encode());
-        byte[] welcome = HandshakeReply.welcome().encode();
-        assertArrayEquals(welcome, caller.getInputStream().readNBytes(welcome.length));
+        readWelcome(caller);
         return caller;
     }
 
@@ -285,7 +286,7 @@ class PeerPortTest {
             node.connect(node.member(), at(silent));
             try (var link = silent.accept()) {
                 link.getInputStream().readNBytes(Hello.bytes(BACK.host().length()));
-                link.getOutputStream().write(HandshakeReply.welcome().encode());
+                link.getOutputStream().write(HandshakeReply.welcome(Bytes.EMPTY).encode());
                 var message = new PeerMessage.Forward(1, Addressee.leaderOf(1), 1000, Ack.QUORUM,
                         List.of(new byte[60_000]));
                 // The buffers of the operating system fill first, whatever their size, then ours.
@@ -306,7 +307,7 @@ class PeerPortTest {
             node.connect(node.member(), at(silent));
             try (var link = silent.accept()) {
                 link.getInputStream().readNBytes(Hello.bytes(BACK.host().length()));
-                link.getOutputStream().write(HandshakeReply.welcome().encode());
+                link.getOutputStream().write(HandshakeReply.welcome(Bytes.EMPTY).encode());
                 var message = new PeerMessage.Published(new byte[10], new byte[50_000]);
                 int sent = 0;
                 while (!node.sees(events -> events.toString().contains("messages are dropped"),
@@ -344,7 +345,7 @@ class PeerPortTest {
             node.awaitWarning("it closed the connection without an answer");
             answerOnce(stranger, HandshakeReply.refused("go\naway\u001b[1m").encode());
             node.awaitWarning("it refuses this node: go?away?[1m");
-            byte[] chatty = Arrays.copyOf(HandshakeReply.welcome().encode(), 100);
+            byte[] chatty = Arrays.copyOf(HandshakeReply.welcome(Bytes.EMPTY).encode(), 100);
             answerOnce(stranger, chatty);
             node.awaitWarning("it sent data on a connection that it must only read");
             node.await("undelivered 2");
@@ -404,10 +405,15 @@ class PeerPortTest {
         long before = node.count("connected " + as);
         var socket = call(node);
         socket.getOutputStream().write(hello(as, 1).encode());
-        int bytes = HandshakeReply.welcome().encode().length;
-        assertEquals(bytes, socket.getInputStream().readNBytes(bytes).length);
+        readWelcome(socket);
         node.await(_ -> node.count("connected " + as) > before, "connected " + as);
         return socket;
+    }
+
+    private static void readWelcome(Socket caller) throws IOException {
+        byte[] welcome = HandshakeReply.welcome(new SealingKey().publicKey()).encode();
+        assertArrayEquals(Arrays.copyOf(welcome, HandshakeReply.HEAD_BYTES), Arrays.copyOf(
+                caller.getInputStream().readNBytes(welcome.length), HandshakeReply.HEAD_BYTES));
     }
 
     private static Socket call(TestNode node) throws IOException {

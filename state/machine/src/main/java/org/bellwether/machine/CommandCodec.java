@@ -534,4 +534,8 @@ public final class CommandCodec {
     public static boolean isScript(byte[] encoded) {
         return encoded[0] == PROGRAM;
     }
+
+    public static boolean setsSecurity(byte[] encoded) {
+        return encoded.length > 0 && encoded[0] == SET_SECURITY;
+    }
 }

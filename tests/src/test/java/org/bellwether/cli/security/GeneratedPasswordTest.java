@@ -23,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// A relay drops the reply to each request that contains a password.
 @Tag("long")
 class GeneratedPasswordTest {
+    private static final Pattern SECRET = Pattern.compile("\"(password|sealed_b64)\"");
+
     private volatile String unanswered = "";
 
     @TempDir
@@ -54,7 +56,10 @@ class GeneratedPasswordTest {
                 (command + " --timeout 60s --node 127.0.0.1:" + relay.getLocalPort()).split(" ",
                         -1));
         var found = Pattern.compile("takes effect: password (\\w+)").matcher(said);
-        assertTrue(found.find() && unanswered.contains(found.group(1)), said);
+        // The request of `bell secure` is sealed, so a login checks its password.
+        assertTrue(
+                found.find() && (command.equals("secure") || unanswered.contains(found.group(1))),
+                said);
         return found.group(1);
     }
 
@@ -72,7 +77,7 @@ class GeneratedPasswordTest {
                 }));
                 Thread.startVirtualThread(() -> copy(server, client, _ -> {
                     synchronized (requests) {
-                        if (requests.indexOf("\"password\"") < 0) return true;
+                        if (!SECRET.matcher(requests).find()) return true;
                         unanswered = requests.toString();
                         return false;
                     }

@@ -214,6 +214,7 @@ class RollingUpgradeTest {
         awaitWrites.run();
         replaceAllAtOnce();
         awaitWrites.run();
+        upgrade();
         Typed.run(Exit.OK, "secure", "--node", http(1), "--timeout", "30s");
         var password = addUser();
         login.set(Credentials.ofUser(trust(), SecureApplication.USER, password.getBytes(UTF_8)));
@@ -237,11 +238,27 @@ class RollingUpgradeTest {
 
     private SecureApplication createSecure(OldRelease release) {
         create(release);
-        Typed.run(Exit.OK, "secure", "--node", http(1), "--timeout", "30s");
+        try (var secure = release.start("secure", "--node", http(1), "--timeout", "30s")) {
+            assertEquals(Exit.OK, secure.awaitExit(), secure::text);
+        }
         var password = addUser();
         var tls = trust();
         Typed.run(Exit.OK, "secure", "--require", "--node", http(1), "--timeout", "30s");
         return new SecureApplication(node -> address(node, 2), tls, password);
+    }
+
+    @Test
+    void mixedClusterBecomesSecureOnlyAfterItsUpgrade() {
+        create(PREVIOUS);
+        restart(1, BellProcess::start);
+        for (int node : List.of(1, 2)) {
+            var refused = Typed.run(Exit.NO, "secure", "--node", http(node), "--timeout", "30s");
+            assertTrue(refused.contains("`bell upgrade`"), refused);
+        }
+        restart(2, BellProcess::start);
+        restart(3, BellProcess::start);
+        upgrade();
+        Typed.run(Exit.OK, "secure", "--node", http(1), "--timeout", "30s");
     }
 
     @Test

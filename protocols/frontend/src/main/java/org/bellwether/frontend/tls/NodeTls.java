@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeTls {
     private final NodeId self;
     private final Collection<String> names;
+    private final SealingKey sealingKey = new SealingKey();
     private volatile @Nullable TlsContexts contexts;
     private volatile @Nullable String wantedAuthority;
     private volatile @Nullable CertificateFiles files;
@@ -28,6 +29,11 @@ public final class NodeTls {
     /// Returns null if the cluster has no security settings.
     public @Nullable TlsContexts current() {
         return contexts;
+    }
+
+    /// Returns the key for secrets that arrive without TLS.
+    public SealingKey sealingKey() {
+        return sealingKey;
     }
 
     /// Whether new connections use the authorities of these settings.

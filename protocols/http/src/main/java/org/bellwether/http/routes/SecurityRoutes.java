@@ -9,6 +9,7 @@ import io.netty.util.AsciiString;
 import io.netty.util.NetUtil;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -36,11 +37,14 @@ import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.store.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /// Shows and changes the cluster's security settings, except for users and invitations.
 public final class SecurityRoutes {
+    public static final String NEEDS_UPGRADE = "before cluster version 11, nodes would send the"
+            + " CA's key unencrypted; upgrade all nodes, and run `bell upgrade` first";
     static final String PREPARED = "a new certificate authority is prepared already;"
             + " `bell ca rotate` activates it, and `bell ca rotate --cancel` discards it";
     private static final AsciiString PEM = AsciiString.cached("application/x-pem-file");
@@ -65,6 +69,7 @@ public final class SecurityRoutes {
         routes.add(HttpMethod.GET, "/v1/ca.pem", RouteAccess.ANYBODY, this::certificates);
         routes.add(HttpMethod.GET, "/v1/security", RouteAccess.ADMIN, this::get);
         routes.add(HttpMethod.GET, "/v1/security/ca.key", RouteAccess.ADMIN, this::key);
+        routes.add(HttpMethod.GET, "/v1/security/public-key", RouteAccess.ADMIN, this::publicKey);
         routes.addWithParameters(HttpMethod.POST, "/v1/security/enable", RouteAccess.ADMIN,
                 this::enable);
         routes.addWithParameters(HttpMethod.POST, "/v1/security/require", RouteAccess.ADMIN,
@@ -160,12 +165,24 @@ public final class SecurityRoutes {
                 : new Reply(HttpResponseStatus.OK, JSON_LINES, lines)));
     }
 
+    private void publicKey(Exchange exchange) {
+        exchange.answer(new JsonObject().with("public_key_b64",
+                Base64.getEncoder().encodeToString(node.tls().sealingKey().publicKey().array()))
+                .reply());
+    }
+
     /// Makes users and certificates for an open cluster. Clients may use them, but need not yet.
     private void enable(Exchange exchange) {
         var timeout = timeout(exchange);
-        var chosen = SecretsBody.parse(exchange.body(), "password", "authority");
+        var chosen = SecretsBody.parse(
+                SecretsBody.unsealed(exchange.body(), node.tls().sealingKey()), "password",
+                "authority");
         if (store.security().version() > 0) {
             exchange.answer(conflict("this cluster has users and certificates already"));
+            return;
+        }
+        if (store.cluster().rules().version() < RulesVersion.V11) {
+            exchange.answer(conflict(NEEDS_UPGRADE));
             return;
         }
         requireFitForClients(chosen.authority(), null);
