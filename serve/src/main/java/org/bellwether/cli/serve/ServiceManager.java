@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.server.Server;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// Tells systemd when the start is over, so that restarting one machine after another keeps the
@@ -16,6 +17,7 @@ final class ServiceManager {
     /// A node that cannot catch up must not hold up the machine's boot for good.
     private static final Duration START_MAX = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
     /// Completes when the service counts as started.
     private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -27,7 +29,8 @@ final class ServiceManager {
             manager.reportStarted();
         } else {
             var _ = manager.started.completeOnTimeout(null, START_MAX.toSeconds(), TimeUnit.SECONDS)
-                    .thenRun(ServiceManager::send);
+                    .thenRunAsync(ServiceManager::send,
+                            Thread.ofPlatform().daemon().name("systemd")::start);
         }
         return manager;
     }
@@ -52,14 +55,28 @@ final class ServiceManager {
         }
     }
 
-    /// Java has no datagram sockets for files, which the protocol needs.
+    /// Repeats a failed attempt, because the unit waits for this message without a timeout.
     private static void send() {
+        String logged = null;
+        for (String failure; (failure = tryToSend()) != null; logged = failure) {
+            if (!failure.equals(logged)) {
+                LoggerFactory.getLogger("bell").warn(
+                        "cannot tell systemd that the node has started: {}; retrying", failure);
+            }
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+        }
+    }
+
+    /// Java has no datagram sockets for files, which the protocol needs.
+    ///
+    /// @return why it has failed; otherwise null
+    private static @Nullable String tryToSend() {
         try {
-            new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
+            int code = new ProcessBuilder("systemd-notify", "--ready").inheritIO().start().onExit()
+                    .join().exitValue();
+            return code == 0 ? null : "systemd-notify has exited with " + code;
         } catch (IOException missing) {
-            LoggerFactory.getLogger("bell").warn(
-                    "cannot tell systemd that the node has started: {}",
-                    missing.getMessage());
+            return String.valueOf(missing.getMessage());
         }
     }
 }
