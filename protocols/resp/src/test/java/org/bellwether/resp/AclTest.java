@@ -9,6 +9,7 @@ import static org.bellwether.resp.UsersTest.connect;
 import static org.bellwether.resp.UsersTest.rule;
 import static org.bellwether.resp.UsersTest.user;
 import static org.bellwether.resp.UsersTest.with;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -243,8 +244,12 @@ class AclTest extends NodeFixture {
         for (var protocol : List.of("2", "3")) {
             theirs.say("HELLO " + protocol);
             ours.say("HELLO " + protocol);
-            for (var request : CommandPermissionsTest.split(requests))
-                assertEquals(theirs.say("ACL " + request), ours.say("ACL " + request), request);
+            // A node always checks payloads, and has no flag for that.
+            assertAll(CommandPermissionsTest.split(requests).stream()
+                    .map(request -> () -> assertEquals(
+                            theirs.say("ACL " + request).toString()
+                                    .replaceAll(",? sanitize-payload", ""),
+                            ours.say("ACL " + request).toString(), request)));
         }
     }
 

@@ -27,11 +27,11 @@ import org.bellwether.resp.config.RespConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Redis clients of a cluster with users. Where Redis 7.0.15 has the same error, its text is expected.
+/// Redis clients of a cluster with users. Where Redis has the same error, its text is expected.
 @Timeout(120)
 class UsersTest extends NodeFixture {
-    static final String NO_KEY = "-NOPERM this user has no permissions to access one of the keys used as arguments";
-    static final String NO_CHANNEL = "-NOPERM this user has no permissions to access one of the channels used as arguments";
+    static final String NO_KEY = "-NOPERM No permissions to access a key";
+    static final String NO_CHANNEL = "-NOPERM No permissions to access a channel";
     static final String NO_AUTH = "-NOAUTH Authentication required.";
     static final String WRONG = "-WRONGPASS invalid username-password pair or user is disabled.";
     private static final SecuritySettings NO_USERS = new SecuritySettings(true,

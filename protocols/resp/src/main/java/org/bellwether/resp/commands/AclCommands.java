@@ -264,7 +264,7 @@ final class AclCommands {
         if (refused == null) {
             out.ok();
         } else {
-            out.bulkString("This user has no permissions to " + refused);
+            out.bulkString("User " + arguments.text(2) + " has no permissions to " + refused);
         }
     }
 

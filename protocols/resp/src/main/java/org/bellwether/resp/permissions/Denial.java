@@ -4,11 +4,8 @@ package org.bellwether.resp.permissions;
 ///
 /// @param text for the user; in the words of Redis, if it has any
 public record Denial(Kind kind, String text) {
-    private static final String START = "this user has no permissions to ";
-    public static final Denial KEYS = new Denial(Kind.KEY,
-            START + "access one of the keys used as arguments");
-    static final Denial CHANNELS = new Denial(Kind.CHANNEL,
-            START + "access one of the channels used as arguments");
+    public static final Denial KEYS = new Denial(Kind.KEY, "No permissions to access a key");
+    static final Denial CHANNELS = new Denial(Kind.CHANNEL, "No permissions to access a channel");
 
     /// In the words of Valkey.
     static final Denial DATABASE = new Denial(Kind.DATABASE, "No permissions to access database");
@@ -27,7 +24,8 @@ public record Denial(Kind kind, String text) {
     }
 
     public static Denial ofCommand(String name) {
-        return new Denial(Kind.COMMAND, START + "run the '" + name + "' command");
+        return new Denial(Kind.COMMAND,
+                "this user has no permissions to run the '" + name + "' command");
     }
 
     public String error() {
