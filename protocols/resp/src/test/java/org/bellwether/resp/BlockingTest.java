@@ -38,6 +38,26 @@ class BlockingTest extends BlockingContract {
         awaitBlocked(0);
     }
 
+    /// redis/docs#2377.
+    @Test
+    void transactionThatPushesToTwoKeys_servesFromTheFirstPushed() throws Exception {
+        var waiter = block("BLPOP k1 k2 0");
+        for (var line : List.of("MULTI", "RPUSH k2 b", "RPUSH k1 a", "BLPOP none 0"))
+            client.say(line);
+        assertReply("[1, 1, null array]", client.line("EXEC"));
+        assertReply("[k2, b]", waiter);
+    }
+
+    @Test
+    void anotherKeyOfTheWrongType_isIgnored() throws Exception {
+        var popper = block("BLPOP text q 0");
+        var reader = block("XREAD BLOCK 0 STREAMS text s $ $");
+        for (var line : List.of("SET text v", "RPUSH q a", "XADD s 1-0 f a"))
+            client.say(line);
+        assertReply("[q, a]", popper);
+        assertReply("[[s, [[1-0, [f, a]]]]]", reader);
+    }
+
     @Test
     void commandWithTooManyKeys_isRefused() throws Exception {
         var reply = client.say("BLPOP " + "q ".repeat(NodeLimits.WAIT_KEYS_MAX + 1) + "0");

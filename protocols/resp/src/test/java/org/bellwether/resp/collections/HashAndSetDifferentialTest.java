@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.bellwether.resp.NeedsRedis;
 import org.bellwether.resp.RespClient;
 import org.bellwether.resp.collections.DocumentedCommand.Parameter;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 @NeedsRedis
@@ -43,7 +44,7 @@ class HashAndSetDifferentialTest extends CollectionDifferential {
         if (parameter.name().equals("cursor")) return "0";
         // No field expires during a conversation, and no two durations end at nearly the same time.
         if (parameter.name().startsWith("unix-time"))
-            return oneOf(List.of("-1", "1", "9000000000", "9000001000"));
+            return oneOf(List.of("-1", "1", "9000000000", "9000001000", "9000000000000"));
         if (parameter.name().endsWith("seconds"))
             return oneOf(
                     List.of("-1", "0", Long.toString(1_000_000_000L + 1_000_000L * ++durations)));
@@ -53,6 +54,19 @@ class HashAndSetDifferentialTest extends CollectionDifferential {
             default -> false;
         };
         return isNumber ? oneOf(NUMBERS) : super.value(command, parameter);
+    }
+
+    @Override
+    @Nullable
+    List<String> adjusted(List<String> request) {
+        // Redis 7.4 takes no condition behind the fields.
+        if (!isRecent && request.getFirst().matches("hp?expire(at)?")
+                && request.getLast().matches("NX|XX|GT|LT"))
+            return null;
+        // With a time in the past, a node sends events only if it deletes a field.
+        boolean isPast = request.getFirst().equals("hsetex")
+                && String.join(" ", request).matches(".* ((EX|PX)(AT)? \\+?[01]|PXAT 9\\d{9}) .*");
+        return isPast ? null : request;
     }
 
     @Override
