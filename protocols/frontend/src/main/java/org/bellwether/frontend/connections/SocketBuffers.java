@@ -6,12 +6,12 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.RawUnixChannelOption;
 import io.netty.channel.unix.UnixChannel;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /// Measures and sizes the kernel's buffers of one socket. Java's NIO can only size them, and a
-/// sandbox or an old kernel may lack any of these options. Except for [#measure], the methods are
-/// called on the socket's loop.
+/// sandbox or an old kernel may lack any of these options. Only the socket's loop may change them.
 final class SocketBuffers {
     private static final int SOL_SOCKET = 1;
     private static final int SOL_TCP = 6;
@@ -28,6 +28,14 @@ final class SocketBuffers {
     private static final RawUnixChannelOption SO_MEMINFO = new RawUnixChannelOption("SO_MEMINFO",
             SOL_SOCKET, 55, WMEM_QUEUED + Integer.BYTES);
 
+    // Offsets in `struct tcp_info`.
+    private static final int SND_MSS = 16;
+    private static final int RCV_MSS = 20;
+    private static final RawUnixChannelOption TCP_INFO = new RawUnixChannelOption("TCP_INFO",
+            SOL_TCP, 11, RCV_MSS + Integer.BYTES);
+    /// With room for fewer, TCP waits for a timer before each segment. On loopback, one has 64 KiB.
+    private static final int SEGMENTS_MIN = 3;
+
     /// Bytes for each direction, with the kernel's overhead.
     record Sizes(int receiving, int sending) {
         long total() {
@@ -43,16 +51,31 @@ final class SocketBuffers {
         return socket instanceof UnixChannel;
     }
 
-    /// Another socket may get the descriptor of a closed one, so that counts as unknown.
-    ///
-    /// @return null if it is unknown
+    /// Returns null if it is unknown.
     static @Nullable Usage measure(Channel socket) {
+        var info = ask(socket, SO_MEMINFO);
+        return info == null
+                ? null
+                : new Usage(new Sizes(info.getInt(RMEM_ALLOC), info.getInt(WMEM_QUEUED)),
+                        new Sizes(info.getInt(RCVBUF), info.getInt(SNDBUF)));
+    }
+
+    /// Returns the least capacity at which the connection keeps moving; null if it is unknown.
+    static @Nullable Sizes leastCapacity(Channel socket) {
+        var info = ask(socket, TCP_INFO);
+        return info == null
+                ? null
+                : new Sizes(SEGMENTS_MIN * info.getInt(RCV_MSS),
+                        SEGMENTS_MIN * info.getInt(SND_MSS));
+    }
+
+    /// Another socket may get the descriptor of a closed one, so that counts as unknown.
+    private static @Nullable ByteBuffer ask(Channel socket, RawUnixChannelOption option) {
         try {
-            var info = socket.isOpen() ? socket.config().getOption(SO_MEMINFO) : null;
-            if (info == null || !socket.isOpen()) return null;
-            info.clear().order(ByteOrder.nativeOrder());
-            return new Usage(new Sizes(info.getInt(RMEM_ALLOC), info.getInt(WMEM_QUEUED)),
-                    new Sizes(info.getInt(RCVBUF), info.getInt(SNDBUF)));
+            var answer = socket.isOpen() ? socket.config().getOption(option) : null;
+            return answer == null || !socket.isOpen()
+                    ? null
+                    : answer.clear().order(ByteOrder.nativeOrder());
         } catch (ChannelException unsupported) {
             return null;
         }

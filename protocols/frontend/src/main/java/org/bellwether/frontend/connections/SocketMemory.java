@@ -39,8 +39,10 @@ public final class SocketMemory {
     /// A buffer reaches about this size by itself.
     private static final int TUNED_BYTES = 4 << 20;
     private static final long ROUND_NANOS = Duration.ofMillis(100).toNanos();
-    /// Each takes a system call.
-    private static final int TICK_SOCKETS_MAX = 64;
+    /// A socket takes a system call, so a round gets about a hundredth of the loop's time.
+    private static final long NANOS_PER_SOCKET = 150_000;
+    private static final int TICK_SOCKETS_MIN = 64;
+    private static final int TICK_SOCKETS_MAX = 1_024;
     private static final long UNREAD_REPLIES_NANOS = Duration.ofSeconds(1).toNanos();
     /// Requests wait because of the node, and a failover must not cost their connections.
     private static final long UNREAD_REQUESTS_NANOS = Duration.ofSeconds(15).toNanos();
@@ -57,6 +59,7 @@ public final class SocketMemory {
     /// The former capacity of the sockets that have shrunk.
     private final Map<Channel, Sizes> shrunk = new HashMap<>();
     private long roundBeganNanos;
+    private long tickNanos;
     /// As of the last round.
     private long bytes;
     /// Null while the sockets are within the limit.
@@ -69,6 +72,7 @@ public final class SocketMemory {
         this.bytesMax = bytesMax;
         this.clock = clock;
         this.roundBeganNanos = clock.nanoTime();
+        this.tickNanos = roundBeganNanos;
     }
 
     void add(ClientPort<?> port) {
@@ -95,12 +99,17 @@ public final class SocketMemory {
 
     /// Called at each tick of the node.
     public void onTick() {
+        // The ticks of a busy loop come late.
+        long now = clock.nanoTime();
+        int count = Math.clamp((now - tickNanos) / NANOS_PER_SOCKET, TICK_SOCKETS_MIN,
+                TICK_SOCKETS_MAX);
+        tickNanos = now;
         if (unmeasured.isEmpty()) {
-            if (clock.nanoTime() - roundBeganNanos < ROUND_NANOS) return;
-            roundBeganNanos = clock.nanoTime();
+            if (now - roundBeganNanos < ROUND_NANOS) return;
+            roundBeganNanos = now;
             ports.forEach(port -> unmeasured.addAll(port.connections()));
         }
-        for (int i = 0; i < TICK_SOCKETS_MAX && !unmeasured.isEmpty(); i++)
+        for (int i = 0; i < count && !unmeasured.isEmpty(); i++)
             measure(unmeasured.removeFirst());
         if (unmeasured.isEmpty()) endRound();
     }
@@ -131,8 +140,10 @@ public final class SocketMemory {
         int share = Math.clamp(bytesMax / 2 / holders.size(), SHARE_BYTES_MIN, Integer.MAX_VALUE);
         var socket = holder.connection.channel();
         var former = shrunk.getOrDefault(socket, holder.usage.capacity());
-        var smaller = new Sizes(Math.min(share, former.receiving()),
-                Math.min(share, former.sending()));
+        var least = SocketBuffers.leastCapacity(socket);
+        if (least == null) return;
+        var smaller = new Sizes(Math.min(Math.max(share, least.receiving()), former.receiving()),
+                Math.min(Math.max(share, least.sending()), former.sending()));
         if (smaller.equals(former)) {
             restore(socket);
             return;

@@ -167,14 +167,17 @@ class SocketMemoryTest {
     @ParameterizedTest
     @EnumSource(names = {"EPOLL", "IO_URING"})
     void buffersShrinkInAShortage_andGrowAfterIt(EventLoops.Kind kind) throws IOException {
-        open(kind, 512 * KIB);
+        // Five full sockets hold between half of this and all of it.
+        open(kind, 1_200 * KIB);
         var socket = connectSlowReader();
-        while (accepted.stream().mapToLong(SocketMemoryTest::held).sum() <= 256 * KIB)
+        for (int i = 0; i < 4; i++)
             connectSlowReader();
-        int share = 256 * KIB / clients.size();
 
-        tickAfter(Duration.ofSeconds(1));
-        assertTrue(capacity(socket).receiving() <= share && capacity(socket).sending() <= share);
+        Await.eagerly("smaller buffers", () -> {
+            tickAfter(Duration.ofMillis(100));
+            return capacity(socket).receiving() <= 120 * KIB
+                    && capacity(socket).sending() <= 192 * KIB;
+        });
 
         for (int i = 0; i < clients.size(); i++)
             readReply(i);
@@ -201,6 +204,18 @@ class SocketMemoryTest {
 
         assertTrue(idle.isOpen());
         assertTrue(accepted.stream().filter(Channel::isOpen).count() > 2);
+    }
+
+    @Test
+    void aBufferKeepsRoomForWholeSegments() throws IOException {
+        open(EventLoops.Kind.EPOLL, 8 * KIB);
+        var socket = connect();
+        clients.getFirst().getOutputStream().write(new byte[60 * KIB]);
+        Await.eagerly("the request", () -> held(socket) >= 60 * KIB);
+
+        tickAfter(Duration.ofSeconds(1));
+
+        assertTrue(capacity(socket).receiving() > 64 * KIB, capacity(socket).toString());
     }
 
     @Test
