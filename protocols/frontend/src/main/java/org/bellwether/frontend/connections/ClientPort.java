@@ -81,14 +81,6 @@ public final class ClientPort<C extends ClientConnection> {
         sockets.add(this);
     }
 
-    /// See [SocketBuffers#setFirstReceiveBuffer].
-    void setFirstReceiveBuffer(int bytes) {
-        for (var socket : listening) {
-            ClientSocket.of(socket)
-                    .onSocketLoop(() -> SocketBuffers.setFirstReceiveBuffer(socket, bytes));
-        }
-    }
-
     /// Opens the port on one more address. Called off the event loop; returns when clients can connect.
     ///
     /// @param bootstrap has the event loop, the channel factory and the handlers of the protocol

@@ -97,18 +97,11 @@ final class SocketBuffers {
         set(socket, SO_BUF_LOCK, 0);
     }
 
-    /// Lets the connections of a listening socket begin with this receive buffer, if it can grow.
-    static void setFirstReceiveBuffer(Channel listening, int bytes) {
-        if (!set(listening, SO_BUF_LOCK, 0)) return;
-        set(listening, ChannelOption.SO_RCVBUF, bytes / 2);
-        resumeTuning(listening);
-    }
-
-    private static boolean set(Channel socket, ChannelOption<Integer> option, int value) {
+    private static void set(Channel socket, ChannelOption<Integer> option, int value) {
         try {
-            return socket.isOpen() && socket.config().setOption(option, value);
+            if (socket.isOpen()) socket.config().setOption(option, value);
         } catch (ChannelException unsupported) {
-            return false;
+            // The socket keeps what the kernel has chosen.
         }
     }
 }

@@ -26,13 +26,12 @@ import org.slf4j.LoggerFactory;
 /// 2. If the sockets hold half of the limit, each that holds any bytes shrinks to an equal share.
 /// 3. If they stay above the limit, the connections that hold most are reset.
 ///
-/// Once the first receive buffers alone could fill the limit, new sockets begin with smaller ones.
 /// Sockets of NIO cannot be measured, so they get a fixed size if there are many.
 ///
 /// Used on the node's event loop.
 public final class SocketMemory {
     private static final int UNSENT_BYTES_MAX = 128 * 1024;
-    /// The default of Linux.
+    /// What Linux gives a new socket for receiving.
     private static final int FIRST_RECEIVE_BYTES = 128 * 1024;
     /// Holds the first flight of a connection.
     private static final int SHARE_BYTES_MIN = 32 * 1024;
@@ -64,7 +63,6 @@ public final class SocketMemory {
     private long bytes;
     /// Null while the sockets are within the limit.
     private @Nullable Long overSinceNanos;
-    private boolean isCrowded;
 
     private record Holder(ClientConnection connection, Usage usage) {}
 
@@ -86,10 +84,6 @@ public final class SocketMemory {
         if (SocketBuffers.isMeasurable(socket)) {
             int unsent = Math.clamp(share, SHARE_BYTES_MIN, UNSENT_BYTES_MAX);
             ClientSocket.of(socket).onSocketLoop(() -> SocketBuffers.limitUnsent(socket, unsent));
-            if (!isCrowded && 4 * share < FIRST_RECEIVE_BYTES) {
-                isCrowded = true;
-                ports.forEach(port -> port.setFirstReceiveBuffer(SHARE_BYTES_MIN));
-            }
         } else if (share < TUNED_BYTES) {
             int each = (int) Math.max(share / 2, FIRST_RECEIVE_BYTES);
             ClientSocket.of(socket)
