@@ -20,10 +20,6 @@ public final class CopyProgress {
         this.startedNanos = clock.getAsLong();
     }
 
-    public void restart() {
-        restart(0, 0);
-    }
-
     /// Leaves the time and the work so far out of the rate.
     public void restart(long count, double share) {
         startedNanos = clock.getAsLong();

@@ -60,12 +60,13 @@ public final class ImportRun implements AutoCloseable {
     public String describeCopy(String what, long keys, CopyProgress progress) {
         long copied = copiedKeys.sum();
         long sorted = sortedKeys.sum();
-        // Large keys are loaded while the others are sorted.
-        boolean isSorting = sorted < keys && copied < sorted / 100;
-        if (isSorting) progress.restart();
+        double share = (double) copied / Math.max(1, keys);
+        // Large keys are loaded while the others are sorted, and set the rate only if most are large.
+        boolean isSorting = sorted < keys && copied < sorted / 2;
+        if (isSorting) progress.restart(copied, share);
         var line = isSorting
                 ? "sorting: %,d of %,d keys".formatted(sorted, keys)
-                : progress.describe(what, copied, (double) copied / Math.max(1, keys));
+                : progress.describe(what, copied, share);
         return line + rules.longKey;
     }
 

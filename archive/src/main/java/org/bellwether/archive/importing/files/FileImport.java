@@ -182,6 +182,8 @@ public final class FileImport {
         private final Consumer<ImportedCommand> target;
         private final CopyProgress progress = new CopyProgress();
         private final long snapshotKeys = check.keys();
+        private long commands;
+        private double readShare;
 
         Loader(Consumer<ImportedCommand> target) {
             this.target = target;
@@ -205,16 +207,19 @@ public final class FileImport {
         @Override
         public void onCommand(int database, ReplicatedCommand command, boolean isOfRedis7) {
             copy.flush();
+            if (commands++ == 0) progress.restart(0, readShare);
             translate(database, command, isOfRedis7, run.rules).forEach(target);
         }
 
         @Override
         public void onProgress(long keys, double share) {
             run.tasks.check();
-            if (run.copiedKeys.sum() < snapshotKeys)
+            readShare = share;
+            if (commands == 0)
                 reportSnapshot();
             else
-                run.reporter.progress(progress.describe("loading the commands", keys, share));
+                run.reporter.progress(
+                        progress.describe("loading the commands", commands, "commands", share));
         }
 
         @Override
