@@ -77,6 +77,10 @@ public final class SnapshotNeeds {
         };
     }
 
+    public List<ImportedCommand> libraries() {
+        return List.copyOf(libraries);
+    }
+
     public void addLibraries(ImportedCommand command) {
         libraries.add(command);
     }

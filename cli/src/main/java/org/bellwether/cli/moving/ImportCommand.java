@@ -10,7 +10,6 @@ import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportOptions;
 import org.bellwether.archive.importing.ImportState;
 import org.bellwether.archive.importing.files.FileImport;
-import org.bellwether.archive.importing.files.ImportCheck;
 import org.bellwether.archive.importing.files.SavedData;
 import org.bellwether.archive.importing.live.LiveImport;
 import org.bellwether.archive.importing.live.MissingKeysImport;
@@ -41,7 +40,7 @@ public final class ImportCommand implements Runnable {
     private @Nullable String source;
 
     @Option(names = "--check",
-            description = "Dry run: list the keys that cannot be imported. Needs no cluster.")
+            description = "Dry run: list the keys that cannot be imported, compile the functions, and load a file into temporary storage. Needs no cluster.")
     private boolean checks;
 
     @Option(names = "--exclude", paramLabel = "PATTERN",
@@ -95,7 +94,8 @@ public final class ImportCommand implements Runnable {
         ImportOutput.run(output -> {
             try (var data = open(from)) {
                 if (checks)
-                    new ImportCheck(patterns, range, output).of(data, acceptsPart);
+                    new SourceCheck(patterns, range, output).of(data, acceptsPart,
+                            sourceOptions.spool());
                 else
                     FileImport.load(data, acceptsPart, flushesFirst, options(patterns), output);
             }
@@ -153,7 +153,7 @@ public final class ImportCommand implements Runnable {
 
     private void importServer(RedisSource server, List<Bytes> patterns, ImportOutput output) {
         if (checks) {
-            new ImportCheck(patterns, target.range(flushes), output).of(server, scans);
+            new SourceCheck(patterns, target.range(flushes), output).of(server, scans, flushes);
             return;
         }
         var options = options(patterns);

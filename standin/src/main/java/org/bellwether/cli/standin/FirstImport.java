@@ -14,6 +14,7 @@ import org.bellwether.archive.importing.copy.ImportRun;
 import org.bellwether.archive.importing.files.DirectImport;
 import org.bellwether.archive.importing.files.SavedData;
 import org.bellwether.cli.terminal.Printable;
+import org.bellwether.resp.scripts.LibraryCheck;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.offline.FirstData;
@@ -52,6 +53,7 @@ final class FirstImport implements ImportReporter {
 
     private void loadFunctions(List<ImportedCommand> commands, Path dir, ServerConfig later)
             throws StartException, IOException {
+        LibraryCheck.require(commands);
         var _ = StagingNode.run(later.withDir(dir), later.withAnyAddress().newNodeAddresses(),
                 node -> {
                     var options = new ImportOptions(List.of(node), List.of(), false, false, dir);

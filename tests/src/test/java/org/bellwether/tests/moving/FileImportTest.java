@@ -303,7 +303,58 @@ class FileImportTest {
         var saved = file(gzip(start), gzip(keys), gzip(commands("INCR text")));
         assertChangesNothing(saved, "BGREWRITEAOF");
         assertChangesNothing(file(start, keys, commands("FUNCTION LOAD nonsense")), "library");
-        assertTrue(load(Exit.OK, saved, "--check").contains("were not run"));
+    }
+
+    @Test
+    void checkFailsWhereTheImportDoes() throws IOException {
+        for (var option : List.of("--check", "--exclude=none")) {
+            var said = load(Exit.NO, file(rdb("REDIS0010")), "--prefix=absent:", option);
+            assertTrue(said.contains("has no key"), said);
+        }
+        var library = "#!lua name=%s\nredis.register_function('same', function() end)";
+        var refused = Map.of(
+                "\"odd\"", file(rdb("REDIS0010", 245, "#!lua name=odd\nnonsense")),
+                "already exists", file(rdb("REDIS0010", 245, library.formatted("a"), 245,
+                        library.formatted("b"))),
+                "metadata", file(commands("SET a 1", "FUNCTION LOAD nonsense")),
+                "not an integer", file(commands("SET text a", "INCR text")),
+                "syntax error", file(commands("SET text a SOMETIMES")),
+                "WRONGTYPE", file(rdb("REDIS0010", 1, "twice", 1L, "a", 2, "twice", 1L, "a")));
+        refused.forEach((reason, saved) -> {
+            var said = load(Exit.NO, saved, "--check");
+            assertTrue(said.contains(reason), said);
+            load(Exit.NO, saved);
+        });
+    }
+
+    @Test
+    void checkRunsOnlyWhatTheImportWould_andLeavesNoFile() throws IOException {
+        var spool = Files.createDirectory(dir.resolve("spool"));
+        var saved = file(rdb("REDIS0010", 245,
+                "#!lua name=one\nserver.register_function('one', function() end)"),
+                commands("SET text a", "INCR text", "SET renewed 1 PXAT 1", "RENAME renewed b",
+                        "FUNCTION DELETE one", "MULTI", "INCR b", "LPOP b"));
+        var said = load(Exit.OK, saved, "--check", "--partial", "--exclude=text",
+                "--spool=" + spool);
+        assertTrue(said.contains("2 keys fit") && !said.contains("warning"), said);
+        assertEquals(0, spool.toFile().list().length);
+        assertEquals(Set.of("old"), node.keys("*"));
+        said = load(Exit.OK, saved, "--check", "--partial", "--spool=" + spool.resolve("absent"));
+        assertTrue(said.contains("the trial load is incomplete"), said);
+    }
+
+    @Test
+    void checkOfAServerLoadsItsLibraries() throws IOException {
+        try (var source = SourceServer.start(SourceServer.USUAL, dir);
+                var redis = source.connect()) {
+            // Unlike Redis, a node has a fixed number of steps for loading a library.
+            redis.functionLoad("#!lua name=slow\nfor i = 1, 5000000 do end\n"
+                    + "redis.register_function('slow', function() end)");
+            for (var option : List.of("--scan", "--exclude=none")) {
+                var said = cluster.run(Exit.NO, "import", source.url(), "--check", option);
+                assertTrue(said.contains("\"slow\""), said);
+            }
+        }
     }
 
     @ParameterizedTest

@@ -28,7 +28,7 @@ public final class DirectImport implements SavedDataReader.Receiver {
     private final SavedData data;
     private final Target target;
     private final ImportReporter reporter;
-    private final KeyRules rules = new KeyRules(List.of(), null);
+    private final KeyRules rules;
     private final SortedLoad snapshot;
     private final LongAdder readKeys = new LongAdder();
     /// Of the current step.
@@ -58,8 +58,9 @@ public final class DirectImport implements SavedDataReader.Receiver {
     }
 
     private DirectImport(SavedData data, Target target, Path spool, ImportReporter reporter,
-            LongSupplier clock) {
+            KeyRules rules, LongSupplier clock) {
         this.data = data;
+        this.rules = rules;
         this.progress = new CopyProgress(clock);
         this.target = target;
         this.reporter = reporter;
@@ -76,11 +77,28 @@ public final class DirectImport implements SavedDataReader.Receiver {
 
     static List<ImportedCommand> load(SavedData data, Target target, Path spool,
             ImportReporter reporter, LongSupplier clock) {
-        var run = new DirectImport(data, target, spool, reporter, clock);
+        var run = new DirectImport(data, target, spool, reporter, new KeyRules(List.of(), null),
+                clock);
         try (var _ = run.snapshot) {
             run.load();
         }
         return run.ofFunctions;
+    }
+
+    /// Loads what has passed a check.
+    ///
+    /// @throws ImportException if the target refuses a command
+    static void load(SavedData data, Target target, Path spool, ImportReporter reporter,
+            KeyRules rules, SavedDataReader.Summary checked) {
+        var run = new DirectImport(data, target, spool, reporter, rules, System::nanoTime);
+        run.checked = checked;
+        try (var _ = run.snapshot) {
+            if (new SavedDataReader(data, run, checked.records()).read().records() != checked
+                    .records())
+                throw data.changed();
+            run.loadSortedKeys();
+            run.flush();
+        }
     }
 
     private void load() {

@@ -3,9 +3,13 @@ package org.bellwether.archive.importing.files;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.archive.importing.ImportException;
@@ -13,12 +17,14 @@ import org.bellwether.archive.importing.ImportReporter;
 import org.bellwether.archive.importing.KeyPages;
 import org.bellwether.archive.importing.RefusalAdvice;
 import org.bellwether.archive.importing.SnapshotNeeds;
+import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.importing.copy.CopyProgress;
 import org.bellwether.archive.importing.copy.KeyRules;
 import org.bellwether.archive.importing.copy.ReplicatedCommand;
 import org.bellwether.archive.importing.source.KeyDumps;
 import org.bellwether.archive.importing.source.RedisSource;
 import org.bellwether.archive.resp.KeyCounter;
+import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.archive.resp.ServerError;
 import org.bellwether.archive.resp.SnapshotRequest;
 import org.bellwether.redis.dump.RdbFileReader;
@@ -40,7 +46,10 @@ public final class ImportCheck {
     private final RdbFileReader.Visitor visitor;
     private final Set<String> named = new HashSet<>();
     private final UsedDatabases databases = new UsedDatabases();
-    private final boolean hasRange;
+    private final List<Bytes> excluded;
+    private final @Nullable ImportedRange range;
+    /// Those that are in no snapshot.
+    private final List<ImportedCommand> laterFunctions = new ArrayList<>();
     private boolean hasUnfitCommands;
     private long unfitKeys;
     private long excludedCommands;
@@ -48,14 +57,15 @@ public final class ImportCheck {
     /// @param range null for all keys
     public ImportCheck(List<Bytes> excluded, @Nullable ImportedRange range,
             ImportReporter reporter) {
-        this.hasRange = range != null;
+        this.excluded = excluded;
+        this.range = range;
         this.rules = new KeyRules(excluded, range);
         this.reporter = reporter;
         this.visitor = rules.checking(counter, this::onUnfit);
     }
 
     /// Returns the number of keys in the snapshots that were read, without the excluded ones.
-    long keys() {
+    public long keys() {
         return counter.keys;
     }
 
@@ -78,18 +88,40 @@ public final class ImportCheck {
         reporter.say(why);
     }
 
+    /// A file that has passed the check. Only running its commands shows whether each succeeds.
+    ///
+    /// @param commands that follow its keys, without the excluded ones
+    /// @param load     runs all of them on a target, and sorts in a directory
+    public record CheckedFile(long bytes, long commands,
+            BiConsumer<DirectImport.Target, Path> load) {}
+
     /// @param acceptsPart whether what precedes a flaw is enough
     /// @throws ImportException unless all of the data fits
-    public void of(SavedData data, boolean acceptsPart) {
-        long commands = require(data, acceptsPart).commands() - excludedCommands;
-        reporter.say("%,d keys fit; nothing was changed".formatted(counter.keys));
-        if (commands <= 0) return;
-        reporter.say("%,d commands follow them.".formatted(commands) + " They are supported, but"
-                + " were not run, so a cluster may still refuse one. With --flush, it then keeps"
-                + " its old keys");
+    public CheckedFile of(SavedData data, boolean acceptsPart) {
+        var found = require(data, acceptsPart);
+        if (range != null && counter.keys == 0) throw ImportException.noKeys(data.name, range);
+        var ofTrial = new ImportReporter() {
+            @Override
+            public void say(String line) {
+                reporter.say(line);
+            }
+
+            @Override
+            public void progress(String text) {
+                reporter.progress("trial, " + text);
+            }
+        };
+        return new CheckedFile(data.files.stream().mapToLong(file -> file.size).sum(),
+                found.commands() - excludedCommands, (target, spool) -> DirectImport.load(data,
+                        target, spool, ofTrial, new KeyRules(excluded, range), found));
     }
 
-    /// Like [#of(SavedData, boolean)], and reports only what is left out.
+    /// Returns the `FUNCTION` commands that an import of what was read would send.
+    public List<ImportedCommand> functionCommands() {
+        return Stream.concat(rules.needs.libraries().stream(), laterFunctions.stream()).toList();
+    }
+
+    /// Like [#of(SavedData, boolean)], for an import.
     SavedDataReader.Summary require(SavedData data, boolean acceptsPart) {
         var found = new SavedDataReader(data, new FileCheck(), Long.MAX_VALUE).read();
         if (found.hasOnlyTornTail() && data.allowsTornTail) {
@@ -127,14 +159,17 @@ public final class ImportCheck {
         public void onCommand(int database, ReplicatedCommand command, boolean isOfRedis7)
                 throws ProtocolException {
             // Their keys would keep expiring while they run.
-            if (hasRange) {
+            if (range != null) {
                 throw ImportException
                         .refused("a range cannot be taken from the commands of an AOF. "
                                 + RefusalAdvice.WITHOUT_HISTORY);
             }
             if (command.isScript())
                 throw new ProtocolException("the AOF has a script in place of its writes");
-            if (command.isOfFunctions()) return;
+            if (command.isOfFunctions()) {
+                laterFunctions.add(command.asRepeatable());
+                return;
+            }
             var leftOut = command.leftOut();
             if (leftOut != null) rules.leaveOut(leftOut);
             if (rules.excludesAny() && command.keys().stream().anyMatch(rules::excludes))
@@ -200,7 +235,7 @@ public final class ImportCheck {
     public void of(RedisSource source, boolean scans) {
         for (var shard : source.shards()) {
             try {
-                if (scans || hasRange || !readsSnapshot(shard)) scan(shard);
+                if (scans || range != null || !readsSnapshot(shard)) scan(shard);
             } catch (IOException failed) {
                 throw ImportException.unavailable("cannot read " + shard, failed);
             } catch (RdbFormatException unknown) {
@@ -210,7 +245,6 @@ public final class ImportCheck {
             }
         }
         requireAllFit();
-        reporter.say("%,d keys fit; nothing was changed".formatted(counter.keys));
     }
 
     private boolean readsSnapshot(RedisSource.Shard shard) throws IOException {
@@ -227,11 +261,21 @@ public final class ImportCheck {
     private void scan(RedisSource.Shard shard) throws IOException {
         try (var server = shard.connect()) {
             rules.noticeBlessings(server);
+            if (rules.takesFunctions()) readFunctions(server);
             var dumps = new KeyDumps(server, shard.version());
             KeyPages.ofServer(server, rules.selection(), (database, keys) -> {
                 dumps.read(database, keys, visitor);
                 reporter.progress("checking: %,d keys".formatted(counter.keys));
             });
+        }
+    }
+
+    private void readFunctions(RespSocket server) throws IOException {
+        try {
+            laterFunctions.add(ImportedCommand.ofFunctions("RESTORE",
+                    RespSocket.bytes(server.call("FUNCTION", "DUMP")), "REPLACE"));
+        } catch (ServerError absentOrHidden) {
+            // An import then copies none.
         }
     }
 
