@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.util.concurrent.MockTicker;
@@ -46,46 +45,19 @@ class SocketMemoryTest {
     private SocketMemory memory;
     private Address address;
 
-    private final class Idle extends ChannelInboundHandlerAdapter implements ClientConnection {
-        private final Channel channel;
-
+    private final class Idle extends IdleConnection {
         Idle(Channel channel) {
-            this.channel = channel;
+            super(channel);
         }
 
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
-            if (port.add(this)) accepted.add(channel);
+            if (port.add(this)) accepted.add(channel());
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
             port.remove(this);
-        }
-
-        @Override
-        public Channel channel() {
-            return channel;
-        }
-
-        @Override
-        public String user() {
-            return "";
-        }
-
-        @Override
-        public boolean hasLoggedIn() {
-            return true;
-        }
-
-        @Override
-        public long recount() {
-            return 0;
-        }
-
-        @Override
-        public void evict(long held) {
-            throw new AssertionError("the heap holds nothing");
         }
     }
 

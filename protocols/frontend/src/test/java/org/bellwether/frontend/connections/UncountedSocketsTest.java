@@ -36,11 +36,9 @@ class UncountedSocketsTest {
     private final AtomicLong openMax = new AtomicLong();
 
     /// Stays open if it is refused, like a connection whose error waits for a TLS handshake.
-    private final class Silent extends ChannelInboundHandlerAdapter implements ClientConnection {
-        private final Channel channel;
-
+    private final class Silent extends IdleConnection {
         Silent(Channel channel) {
-            this.channel = channel;
+            super(channel);
         }
 
         @Override
@@ -53,31 +51,6 @@ class UncountedSocketsTest {
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
             port.remove(this);
-        }
-
-        @Override
-        public Channel channel() {
-            return channel;
-        }
-
-        @Override
-        public String user() {
-            return "";
-        }
-
-        @Override
-        public boolean hasLoggedIn() {
-            return true;
-        }
-
-        @Override
-        public long recount() {
-            return 0;
-        }
-
-        @Override
-        public void evict(long held) {
-            throw new AssertionError("it holds nothing");
         }
     }
 
