@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -20,6 +21,8 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.testing.Await;
+import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +72,27 @@ class BehindScriptTest {
             assertFalse(waiting.stream().anyMatch(CompletableFuture::isDone));
         }
         waiting.forEach(write -> write.join().orThrow());
+    }
+
+    @Test
+    void renewalIsAnsweredWhileAFenceWaitsForTheScript() {
+        long lease = grant();
+        var leader = cluster.leader();
+        var replica = cluster.replica();
+        var asked = new CompletableFuture<PeerMessage>();
+        CompletableFuture<Outcome> fenced;
+        try (var _ = new EndlessScript(leader)) {
+            fenced = replica.store.write(new Command.Put(KEY, KEY), Duration.ofMinutes(1));
+            renew(replica, lease).join().orThrow();
+            replica.transport.sendFilter = message -> {
+                if (message instanceof PeerMessage.FenceRequest) asked.complete(message);
+                return Optional.of(message);
+            };
+            replica.loop.execute(() -> replica.transport.reconnect(leader.self.id()));
+            Await.eagerly("the fence", asked::isDone);
+            renew(replica, lease).join().orThrow();
+        }
+        fenced.join().orThrow();
     }
 
     @Test

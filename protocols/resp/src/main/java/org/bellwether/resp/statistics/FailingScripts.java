@@ -46,7 +46,7 @@ public final class FailingScripts {
     /// The kinds of limits, by what removes the failure.
     public enum Limit {
         TIME("Raise --script-time if it is below 60s, or let the script do less in one call"), MEMORY(
-                "Raise --memory-limit on all nodes, or let the script do less in one call"), FIXED(
+                "Raise --memory-limit on all nodes, which allows writes of up to 512 MiB, or let the script do less in one call"), FIXED(
                         "No option raises this limit, so change the script or its data");
 
         private static final Pattern OF_ONE_ITEM = Pattern

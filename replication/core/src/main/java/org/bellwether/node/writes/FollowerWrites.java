@@ -29,7 +29,7 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
     public void dispatch(Raft raft) {
         var leader = raft.leader();
         if (stages.inbox.isEmpty() || leader == null || !parts.transport().isLinked(leader)) return;
-        if (parts.context().isUnderstoodBy(leader) && !awaitsEarlierWrites(raft.term()))
+        if (parts.context().isUnderstoodBy(leader) && !parts.order().holdsBack(raft.term()))
             forward(raft, leader);
     }
 
@@ -39,11 +39,13 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
         return parts.order().holdsBack(term) || (isInDoubt && parts.order().holdsBackInDoubt());
     }
 
+    /// Stops of scripts and renewals of leases pass the other writes, because a script holds those up.
+    /// It also holds up a fence, which the leader confirms only after the writes that it has received.
     private void forward(Raft raft, NodeId leader) {
         var accepted = new ArrayList<PendingWrite>();
         var taken = new ArrayList<>(stages.inbox.takeStops());
-        taken.addAll(stages.forwarded.take(raft.membership().members().size()));
-        // The leader answers these also while a script holds up the other writes.
+        if (!awaitsEarlierWrites(raft.term()))
+            taken.addAll(stages.forwarded.take(raft.membership().members().size()));
         taken.addAll(stages.inbox.takeRenewals());
         long nowNanos = parts.loop().nanoTime();
         for (var write : taken) {
