@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,7 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +39,8 @@ class BusyClusterTest {
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        ports = new RespCluster(dir);
+        ports = new RespCluster(dir, LocalCluster.STEADY,
+                MaintenanceConfig.DEFAULT.withScriptTime(Duration.ofSeconds(5)));
         leader = ports.cluster.leader();
         replica = ports.cluster.replica();
         admin = ports.connect(leader);
