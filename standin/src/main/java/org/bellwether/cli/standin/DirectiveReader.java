@@ -25,7 +25,7 @@ final class DirectiveReader {
 
     private final List<Directive> directives = new ArrayList<>();
     private final String source;
-    private final Refusals refusals;
+    private final RefusedOptions refusals;
     private final int firstOption;
     private Path dir;
     private boolean namesDir;
@@ -34,7 +34,8 @@ final class DirectiveReader {
     /// @param source   precedes the number of an argument in errors
     /// @param refusals gets the malformed lines of files
     /// @throws Failure if a file cannot be read, or an argument is malformed
-    DirectiveReader(List<String> arguments, Path workingDir, String source, Refusals refusals) {
+    DirectiveReader(List<String> arguments, Path workingDir, String source,
+            RefusedOptions refusals) {
         this.source = source;
         this.refusals = refusals;
         dir = workingDir;

@@ -51,7 +51,7 @@ final class RedisOptions {
 
     /// @param refusals gets each option that is invalid, or cannot be honoured and must not be ignored
     RedisOptions(List<Directive> directives, Path dir, boolean protectedByDefault,
-            Refusals refusals) {
+            RefusedOptions refusals) {
         this.dir = dir;
         protectedMode = protectedByDefault;
         directives.forEach(directive -> refusals.collect(() -> apply(directive)));

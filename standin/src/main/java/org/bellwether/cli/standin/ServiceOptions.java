@@ -36,7 +36,7 @@ final class ServiceOptions {
     private final Consumer<String> warnings;
     private final @Nullable ImageVolumes image;
     private final ImageSettings settings;
-    private final Refusals refusals = new Refusals();
+    private final RefusedOptions refusals = new RefusedOptions();
     /// Whether the operator has turned off a variable that has a password.
     private boolean dropsPassword;
 

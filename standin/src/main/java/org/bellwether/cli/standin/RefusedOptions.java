@@ -6,7 +6,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 
 /// Collects what is wrong with a configuration, so that one start names all of it.
-final class Refusals {
+final class RefusedOptions {
     /// A file of another kind is wrong in every line.
     private static final int SHOWN_MAX = 20;
 
