@@ -110,6 +110,14 @@ class RedisConfTest {
     }
 
     @Test
+    void aWayToShutDownIsNoSecondOption_andAFileToPreloadIsRefused() throws IOException {
+        assertEquals(List.of("shutdown-on-sigterm"),
+                parse(save("redis.conf", "shutdown-on-sigterm now save")).ignored());
+        var refused = assertThrows(Failure.class, () -> parse("--preload-file", "rdb:/old.rdb"));
+        assertTrue(String.valueOf(refused.getMessage()).contains("bell import"));
+    }
+
+    @Test
     void oneStartNamesAllErrors() throws IOException {
         var file = save("redis.conf", """
                 logfile "open

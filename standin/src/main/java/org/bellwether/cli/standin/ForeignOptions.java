@@ -29,12 +29,14 @@ final class ForeignOptions {
             new MissingFeature("rdma-port", "0", TCP),
             new MissingFeature("gopher-enabled", "no", "there is no Gopher"),
             new MissingFeature("import-mode", "no", "use `bell import`"),
+            new MissingFeature("preload-file", "", "put that file in `dir`, or use `bell import`"),
             new MissingFeature("socket-mark-id", "0", "sockets are not marked"));
 
     /// Without one of these, a node would be open to more clients, or use other data.
     private static final List<String> PROTECTIVE = List.of("requirepass", "protected-mode", "bind",
             "port", "user", "aclfile", "tls-port", "rename-command", "include", "dir", "dbfilename",
-            "appendonly", "appendfilename", "appenddirname", "aof-load-truncated", "save",
+            "appendonly", "appendfilename", "appenddirname", "aof-load-truncated", "preload-file",
+            "save",
             "maxmemory", "maxmemory-policy", "min-replicas-to-write", "replicaof");
     /// What clients and images call `requirepass`.
     private static final Pattern PASSWORD = Pattern
@@ -66,7 +68,9 @@ final class ForeignOptions {
         if (words.size() > 1 && words.stream().anyMatch(word -> word.matches("--[a-zA-Z].*")))
             throw directive.refusal("another option is among its values");
         for (var value : directive.values().subList(1, directive.values().size())) {
-            if (PROTECTIVE.contains(value.toUtf8().toLowerCase(Locale.ROOT)))
+            // `save` is also one of the ways to shut down.
+            if (PROTECTIVE.contains(value.toUtf8().toLowerCase(Locale.ROOT))
+                    && !name.startsWith("shutdown-on-"))
                 throw directive.refusal("another option is among its values");
             if (value.toUtf8().startsWith("#"))
                 throw directive.refusal("put a comment on a line of its own");
