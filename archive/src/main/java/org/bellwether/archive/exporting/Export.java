@@ -189,7 +189,12 @@ public final class Export implements AutoCloseable {
             log.warn("in the RDB file for {}, the fields of {} hashes do not expire; `bell export"
                     + " --for` writes a file that keeps their TTLs", request.client, withoutDates);
         }
-        return withoutDates > 0 || file.omitted(RdbOmission.AMBIGUOUS_STREAMS) > 0;
+        long ambiguous = file.omitted(RdbOmission.AMBIGUOUS_STREAMS);
+        if (ambiguous > 0 && request.stream == null) {
+            log.warn("in the RDB file for {}, {} of `bell export`", request.client,
+                    RdbOmission.AMBIGUOUS_STREAMS.warning(ambiguous));
+        }
+        return withoutDates > 0 || ambiguous > 0;
     }
 
     private long lengthOf(Moment moment, RdbFormat format) {
@@ -205,7 +210,8 @@ public final class Export implements AutoCloseable {
         var file = new RdbFileWriter(format, parts);
         var only = request.only;
         if (request.follows) {
-            new RdbSnapshot(moment, request.keys).writeForReplica(file);
+            // After a plain `SYNC`, a backup tool may keep the file alone.
+            new RdbSnapshot(moment, request.keys).writeForReplica(file, request.stream != null);
         } else if (only == null) {
             new RdbSnapshot(moment, request.keys).writeTo(file);
         } else {

@@ -89,12 +89,14 @@ public final class RdbSnapshot {
         });
     }
 
-    /// Writes the keys as they are stored, for a replica that gets their changes afterwards. Its
-    /// version is unknown, so ambiguous streams follow as commands too.
-    void writeForReplica(RdbFileWriter file) {
+    /// Writes the keys as they are stored, for a replica that gets their changes afterwards.
+    ///
+    /// @param defersAmbiguous whether ambiguous streams only follow as commands, which suit a server
+    ///                        of any version
+    void writeForReplica(RdbFileWriter file, boolean defersAmbiguous) {
         writeFunctions(file);
         moment.forEach(keys, (database, key, value) -> {
-            if (value.isAmbiguousStream())
+            if (defersAmbiguous && value.isAmbiguousStream())
                 file.omit(RdbOmission.AMBIGUOUS_STREAMS, 1);
             else
                 file.writeKey(database, key, value);

@@ -1,8 +1,11 @@
 package org.bellwether.tests.moving;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.cli.terminal.Exit;
@@ -33,6 +36,27 @@ class AmbiguousStreamTest {
             "TEST_VALKEY_9, valkey-9.1.0"})
     void soItDoesWithOtherServers(String variable, String format) throws Exception {
         moveInAndBack(SourceServer.named(variable), format);
+    }
+
+    /// `redis-cli --rdb` before 6.2 asks like this, and keeps only the file.
+    @Test
+    void fileAfterAPlainSyncHasTheStream() throws Exception {
+        try (var cluster = new ImportNode(dir.resolve("node"));
+                var node = cluster.connect();
+                var tool = new Socket(cluster.resp.host(), cluster.resp.port())) {
+            addStream(node);
+            var stream = streamOf(node);
+            tool.getOutputStream().write("SYNC\r\n".getBytes(US_ASCII));
+            var in = tool.getInputStream();
+            var header = new StringBuilder();
+            while (!header.toString().endsWith("\r\n"))
+                header.append((char) in.read());
+            var file = Files.write(dir.resolve("sync.rdb"),
+                    in.readNBytes(Integer.parseInt(header.toString().strip().substring(1))));
+
+            cluster.run(Exit.OK, "import", file, "--flush");
+            assertTrue(stream.equals(streamOf(node)));
+        }
     }
 
     static void addStream(Jedis server) {
