@@ -123,8 +123,9 @@ public final class MissingKeys implements Consumer<ImportedCommand>, AutoCloseab
     public void report() {
         run.reporter.say("skipped %,d keys that exist".formatted(skippedKeys));
         if (skippedQueues == 0) return;
-        run.reporter.say(("warning: %,d of them are queues, whose older elements stay out. To get"
-                + " those, load the range into an empty database with --to-database")
+        run.reporter.say(("warning: %,d of them are queues, whose older elements stay out,"
+                + " unless an earlier run has loaded them. To see those, load the range into an"
+                + " empty database with --to-database")
                 .formatted(skippedQueues));
         namedQueues.forEach(queue -> run.reporter.say("  " + queue));
         if (skippedQueues > NAMED_MAX)
