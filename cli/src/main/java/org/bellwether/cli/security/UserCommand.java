@@ -89,9 +89,10 @@ public final class UserCommand {
                         with(write), "channel", with(channels), "metrics", metrics, "admin",
                         admin));
                 if (!databases.isEmpty()) rights.put(DATABASES, databases);
-                // The node takes a prefix of both keys and channels for that of one application.
+                // The node shares neither all channels nor a prefix of keys unless it is told.
                 var shared = explicit.stream()
-                        .filter(each -> with(read).contains(each) || with(write).contains(each))
+                        .filter(each -> each.isEmpty() || with(read).contains(each)
+                                || with(write).contains(each))
                         .toList();
                 if (!databases.isEmpty() && !shared.isEmpty()) rights.put("shared_channel", shared);
                 fields.put("rights", rights);

@@ -43,6 +43,12 @@ class SeparateApplicationsTest {
                 .withDatabases(DatabaseSet.parse(List.of(databases)));
     }
 
+    /// Has the rules `~celery* &*`.
+    private static User celery(String name, String database) {
+        return user(name, rule(Permission.READ, "celery"), rule(Permission.WRITE, "celery"),
+                rule(Permission.CHANNEL, "")).withDatabases(DatabaseSet.parse(List.of(database)));
+    }
+
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
         ports = new RespCluster(dir);
@@ -50,6 +56,7 @@ class SeparateApplicationsTest {
         replica = ports.cluster.replica();
         ports.secure(with(ADMIN, limited("own", "", "0"), limited("both", "", "0", "15"),
                 limited("other", "", "15"), limited("prefixed", "ne", "1"),
+                celery("a", "5"), celery("b", "6"),
                 limited("reader", "", "2").withSharedChannels(List.of(Bytes.utf8("news"))),
                 limited("writer", "", "3").withSharedChannels(List.of(Bytes.EMPTY))));
     }
@@ -121,6 +128,29 @@ class SeparateApplicationsTest {
 
         assertHears(reader, "one", "all");
         assertHears(own, "all");
+    }
+
+    @Test
+    void theUsualGrantOfAllChannelsSharesNone() throws IOException {
+        var subscriber = listen(leader, "b", "SUBSCRIBE news");
+
+        assertEquals(0L, login(leader, "a").say("PUBLISH news other"));
+        assertEquals(0L, login(leader, "writer").say("PUBLISH news shared"));
+        assertEquals(1L, login(leader, "b").say("PUBLISH news own"));
+
+        assertHears(subscriber, "own");
+    }
+
+    @Test
+    void aPatternGetsASharedMessageOnlyIfItIsCounted() throws IOException {
+        var within = listen(replica, "reader", "PSUBSCRIBE news*");
+        var wider = listen(replica, "reader", "PSUBSCRIBE n*");
+
+        assertEquals(1L, login(leader, "writer").say("PUBLISH news shared"));
+        assertEquals(2L, login(leader, "admin").say("PUBLISH news all"));
+
+        assertEquals(List.of("pmessage", "news*", "news", "shared"), within.read());
+        assertEquals(List.of("pmessage", "n*", "news", "all"), wider.read());
     }
 
     /// Socket.IO waits for as many answers as `PUBSUB NUMSUB` has counted.

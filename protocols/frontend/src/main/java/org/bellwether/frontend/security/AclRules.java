@@ -73,14 +73,14 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<Glob
     }
 
     /// Whether the user has this channel in common with users of other databases. That takes an
-    /// explicit grant: a pattern of channels that is not also one of the user's patterns of keys,
-    /// as it is after `--database`, `--prefix` or `~* &*`.
+    /// explicit grant: a pattern of channels other than `&*` that is not also one of the user's
+    /// patterns of keys, as it is after `--prefix`.
     ///
     /// @param name of a channel, or a pattern
     boolean sharesChannel(Bytes name) {
         if (databases.equals(DatabaseSet.NONE)) return true;
         for (var rule : patterns)
-            if (rule.covers(Permission.CHANNEL, name) && !isOfKeys(rule.prefix())) return true;
+            if (rule.covers(Permission.CHANNEL, name) && isExplicit(rule.prefix())) return true;
         for (var glob : globs) {
             if (glob.permission() == Permission.CHANNEL
                     && (glob.matches(Permission.CHANNEL, name) || glob.text().equals(name))
@@ -90,10 +90,10 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<Glob
         return false;
     }
 
-    private boolean isOfKeys(Bytes prefix) {
+    private boolean isExplicit(Bytes prefix) {
         for (var rule : patterns)
-            if (rule.permission().isAboutKeys() && rule.prefix().equals(prefix)) return true;
-        return false;
+            if (rule.permission().isAboutKeys() && rule.prefix().equals(prefix)) return false;
+        return !prefix.isEmpty();
     }
 
     private boolean isOfKeys(GlobRule ofChannels) {
@@ -101,11 +101,11 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<Glob
                 glob -> glob.permission().isAboutKeys() && glob.text().equals(ofChannels.text()));
     }
 
-    /// Grants channels [explicitly][#sharesChannel]. If their prefix is also one of keys, the
-    /// pattern gets a second star, which matches the same names.
+    /// Grants channels [explicitly][#sharesChannel]. If their prefix is empty or also one of keys,
+    /// the pattern gets a second star, which matches the same names.
     AclRules withSharedChannels(Bytes prefix) {
         var rule = new Rule(Permission.CHANNEL, prefix);
-        if (databases.isAll() || !isOfKeys(prefix)) {
+        if (databases.isAll() || isExplicit(prefix)) {
             return new AclRules(
                     Stream.concat(patterns.stream(), Stream.of(rule)).distinct().toList(),
                     commands, globs, commandRules, databases);

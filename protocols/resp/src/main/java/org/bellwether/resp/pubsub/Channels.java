@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -54,7 +55,9 @@ public final class Channels implements Messages.Listener {
 
         /// Whether the subscriber gets the messages of this publisher. It gets
         /// [Sentinel events][Channels#announce] in any case.
-        default boolean hears(Audience publisher, Bytes channel) {
+        ///
+        /// @param name of a channel, or a pattern
+        default boolean hears(Audience publisher, Bytes name) {
             return true;
         }
     }
@@ -138,24 +141,28 @@ public final class Channels implements Messages.Listener {
     @Override
     public void published(Bytes encoded, Bytes message) {
         var to = AddressedName.decode(encoded);
-        deliverTo(each -> each.hears(to.audience(), to.name()), to.name(), message);
+        // The cluster counts a pattern for the audience of its text, so that must hear too.
+        deliverTo((each, subscribed) -> each.hears(to.audience(), to.name())
+                && each.hears(to.audience(), subscribed), to.name(), message);
     }
 
     /// Delivers an event that this node publishes as a Sentinel.
     public void announce(Bytes channel, Bytes event) {
-        deliverTo(_ -> true, channel, event);
+        deliverTo((_, _) -> true, channel, event);
     }
 
-    private void deliverTo(Predicate<Subscriber> isRecipient, Bytes channel, Bytes message) {
+    private void deliverTo(BiPredicate<Subscriber, Bytes> isRecipient, Bytes channel,
+            Bytes message) {
         // The copies are needed because a delivery can close a connection and end its subscriptions.
         var subscribers = channels.get(channel);
         if (subscribers != null) {
             for (var each : List.copyOf(subscribers.all))
-                if (isRecipient.test(each)) deliver(each, null, channel, message);
+                if (isRecipient.test(each, channel)) deliver(each, null, channel, message);
         }
         for (var pattern : matching(channel)) {
             for (var each : List.copyOf(pattern.all))
-                if (isRecipient.test(each)) deliver(each, pattern.name, channel, message);
+                if (isRecipient.test(each, pattern.name))
+                    deliver(each, pattern.name, channel, message);
         }
     }
 

@@ -278,9 +278,9 @@ public final class Subscriptions implements Channels.Subscriber {
     }
 
     @Override
-    public boolean hears(Audience publisher, Bytes channel) {
+    public boolean hears(Audience publisher, Bytes name) {
         return isAuthenticated() && (publisher.isAll()
-                || publisher.meets(Audience.of(connection.login().access(), channel)));
+                || publisher.meets(Audience.of(connection.login().access(), name)));
     }
 
     private boolean isAuthenticated() {
