@@ -59,6 +59,7 @@ public final class RequestOrder {
     private @Nullable Outcome failure;
     private long pipelineId = PatientCaller.NO_PIPELINE;
     private boolean isCancelled;
+    private boolean isClosing;
     /// Whether the last sequence has changed nothing.
     private boolean wasUnchanged;
     /// Shrinks when the leader stops early, so that a pipeline is not sent again for each step.
@@ -135,6 +136,13 @@ public final class RequestOrder {
         }
     }
 
+    /// Starts what may start before the connection closes. A write that went on waiting for a
+    /// message would be dropped, so it may overtake it.
+    public void advanceAtClose() {
+        isClosing = true;
+        advance();
+    }
+
     /// Forgets the request that is starting a group, and all that wait behind it.
     public void withdrawAll() {
         if (running != 1) throw new IllegalStateException("other requests are running");
@@ -196,7 +204,8 @@ public final class RequestOrder {
     }
 
     private boolean wouldOvertakeMessage(OrderedRequest next) {
-        return next.mayWrite() && (repliesUntilPublished > 0 || host.awaitsMessages());
+        return next.mayWrite() && !isClosing
+                && (repliesUntilPublished > 0 || host.awaitsMessages());
     }
 
     /// Whether the request may start beside those of the group.

@@ -160,10 +160,9 @@ final class ConnectionStore implements RequestOrder.Host {
         return writes.hasInputEnded();
     }
 
-    /// The writes of a client that has left would be dropped if they waited.
     @Override
     public boolean awaitsMessages() {
-        return !hasLeft() && parts.session().published().areUnderWay();
+        return parts.session().published().areUnderWay();
     }
 
     @Override

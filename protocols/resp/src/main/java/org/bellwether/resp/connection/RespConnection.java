@@ -242,7 +242,7 @@ final class RespConnection implements SessionConnection {
     private void startLastRequests() {
         try {
             dispatcher.startAtClose();
-            store.order().advance();
+            store.order().advanceAtClose();
         } catch (Throwable broken) {
             fail(broken);
         }
