@@ -20,6 +20,12 @@ final class ExpiryWait {
     private long awaitedEnd;
     private long beganRunning;
 
+    /// Returns the `end` for a read that knows only that something has expired since the last applied
+    /// entry. It lies so far back that the read gets no wait of its own.
+    static long unknownEnd(long began, long applied) {
+        return Math.max(applied + 1, began - MILLIS_MAX);
+    }
+
     /// @param end     when the key expires
     /// @param applied the time of the last applied entry
     /// @param earlier the number of earlier attempts of this read

@@ -174,9 +174,10 @@ final class ReadScheduler {
     /// What a slow read will find is unknown, so it waits if anything has just expired.
     private void readSlow(Read request, PendingRead read) {
         long beganMillis = beganMillis(read);
-        boolean isBehind = storage.metadata().stamp().elapsedMillis() < beganMillis
-                && hasExpiredRows();
-        if (!isBehind || !delaysForExpiry(read, beganMillis)) readInBackground(request, read);
+        long appliedMillis = storage.metadata().stamp().elapsedMillis();
+        boolean isBehind = appliedMillis < beganMillis && hasExpiredRows();
+        if (!isBehind || !delaysForExpiry(read, ExpiryWait.unknownEnd(beganMillis, appliedMillis)))
+            readInBackground(request, read);
     }
 
     private boolean hasExpiredRows() {

@@ -30,6 +30,13 @@ class ExpiryWaitTest {
     }
 
     @Test
+    void slowReadsShareOneWaitUntilTheLogMoves() {
+        assertEquals(250, millisWaited(ExpiryWait.unknownEnd(5_000, 900), 5_000, 900));
+        assertEquals(0, millisWaited(ExpiryWait.unknownEnd(6_000, 900), 6_000, 900));
+        assertEquals(250, millisWaited(ExpiryWait.unknownEnd(9_000, 4_990), 9_000, 4_990));
+    }
+
+    @Test
     void readsWaitAgainOnceTheLogHasCaughtUp() {
         assertEquals(250, millisWaited(1_000, 5_000, 900));
         assertEquals(250, millisWaited(6_000, 9_000, 5_000));
