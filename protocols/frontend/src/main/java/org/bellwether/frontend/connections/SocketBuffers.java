@@ -31,8 +31,9 @@ final class SocketBuffers {
     // Offsets in `struct tcp_info`.
     private static final int SND_MSS = 16;
     private static final int RCV_MSS = 20;
+    private static final int BYTES_ACKED = 120;
     private static final RawUnixChannelOption TCP_INFO = new RawUnixChannelOption("TCP_INFO",
-            SOL_TCP, 11, RCV_MSS + Integer.BYTES);
+            SOL_TCP, 11, BYTES_ACKED + Long.BYTES);
     /// With room for fewer, TCP waits for a timer before each segment. On loopback, one has 64 KiB.
     private static final int SEGMENTS_MIN = 3;
 
@@ -67,6 +68,12 @@ final class SocketBuffers {
                 ? null
                 : new Sizes(SEGMENTS_MIN * info.getInt(RCV_MSS),
                         SEGMENTS_MIN * info.getInt(SND_MSS));
+    }
+
+    /// Returns how many bytes the client has acknowledged; 0 if it is unknown.
+    static long acknowledgedBytes(Channel socket) {
+        var info = ask(socket, TCP_INFO);
+        return info == null ? 0 : info.getLong(BYTES_ACKED);
     }
 
     /// Another socket may get the descriptor of a closed one, so that counts as unknown.

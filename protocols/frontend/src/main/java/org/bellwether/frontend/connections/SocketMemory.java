@@ -11,10 +11,8 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToIntFunction;
 import org.bellwether.frontend.connections.SocketBuffers.Sizes;
 import org.bellwether.frontend.connections.SocketBuffers.Usage;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +22,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// 1. A socket takes few bytes that it cannot send yet. Further replies wait in [ClientMemory].
 /// 2. If the sockets hold half of the limit, each that holds any bytes shrinks to an equal share.
-/// 3. If they stay above the limit, the connections that hold most are reset.
+/// 3. If they stay above the limit, clients that have stopped reading are reset. Unread requests
+///    wait because of the node, so they cost no connection.
 ///
 /// Sockets of NIO cannot be measured, so they get a fixed size if there are many.
 ///
@@ -42,9 +41,8 @@ public final class SocketMemory {
     private static final long NANOS_PER_SOCKET = 150_000;
     private static final int TICK_SOCKETS_MIN = 64;
     private static final int TICK_SOCKETS_MAX = 1_024;
-    private static final long UNREAD_REPLIES_NANOS = Duration.ofSeconds(1).toNanos();
-    /// Requests wait because of the node, and a failover must not cost their connections.
-    private static final long UNREAD_REQUESTS_NANOS = Duration.ofSeconds(15).toNanos();
+    /// TCP reports a reader's progress only in steps of 64 KiB or more.
+    private static final long STALLED_NANOS = Duration.ofSeconds(5).toNanos();
     private static final Logger log = LoggerFactory.getLogger(SocketMemory.class);
 
     private final long bytesMax;
@@ -61,10 +59,17 @@ public final class SocketMemory {
     private long tickNanos;
     /// As of the last round.
     private long bytes;
-    /// Null while the sockets are within the limit.
-    private @Nullable Long overSinceNanos;
+    /// Of the sockets that hold replies; empty while the sockets are within the limit.
+    private Map<Channel, Progress> progress = Map.of();
 
-    private record Holder(ClientConnection connection, Usage usage) {}
+    private record Holder(ClientConnection connection, Usage usage) {
+        int replyBytes() {
+            return usage.held().sending();
+        }
+    }
+
+    /// @param sinceNanos when the client was first seen with so many bytes
+    private record Progress(long acknowledgedBytes, long sinceNanos) {}
 
     public SocketMemory(long bytesMax, Ticker clock) {
         this.bytesMax = bytesMax;
@@ -157,31 +162,44 @@ public final class SocketMemory {
         });
     }
 
+    /// Ends when the sockets are within the limit, or their replies are within half of it.
     private void resetIfOverLimit() {
         if (bytes <= bytesMax) {
-            overSinceNanos = null;
+            progress = Map.of();
             return;
         }
-        if (overSinceNanos == null) overSinceNanos = clock.nanoTime();
-        long overNanos = clock.nanoTime() - overSinceNanos;
-        if (overNanos >= UNREAD_REPLIES_NANOS) resetLargest(Sizes::sending);
-        if (overNanos >= UNREAD_REQUESTS_NANOS) resetLargest(Sizes::receiving);
-    }
-
-    /// Ends when the sockets are within the limit, or this direction is within half of it.
-    private void resetLargest(ToIntFunction<Sizes> direction) {
-        ToIntFunction<Holder> held = each -> direction.applyAsInt(each.usage.held());
-        long ofDirection = holders.stream().mapToLong(held::applyAsInt).sum();
-        holders.sort(Comparator.comparingInt(held));
-        while (bytes > bytesMax && ofDirection > bytesMax / 2) {
-            var largest = holders.removeLast();
-            resets.warn("resetting the connection from {}, whose socket holds {} bytes: the sockets"
-                    + " of all clients exceed the limit of {} bytes, which --memory-limit raises",
+        long replyBytes = holders.stream().mapToLong(Holder::replyBytes).sum();
+        var stalled = findStalled();
+        stalled.sort(Comparator.comparingInt(Holder::replyBytes));
+        while (bytes > bytesMax && replyBytes > bytesMax / 2 && !stalled.isEmpty()) {
+            var largest = stalled.removeLast();
+            resets.warn("resetting the connection from {}, which has stopped reading and whose"
+                    + " socket holds {} bytes: the sockets of all clients exceed the limit of {}"
+                    + " bytes, which --memory-limit raises",
                     largest.connection.channel().remoteAddress(), largest.usage.held().total(),
                     bytesMax);
-            ofDirection -= held.applyAsInt(largest);
+            replyBytes -= largest.replyBytes();
             bytes -= largest.usage.held().total();
             largest.connection.reset();
         }
+    }
+
+    /// Updates the [#progress], and returns the sockets whose clients take none of their replies.
+    private List<Holder> findStalled() {
+        long now = clock.nanoTime();
+        var before = progress;
+        progress = new HashMap<>();
+        var stalled = new ArrayList<Holder>();
+        for (var each : holders) {
+            if (each.replyBytes() == 0) continue;
+            var socket = each.connection.channel();
+            long acknowledged = SocketBuffers.acknowledgedBytes(socket);
+            var last = before.get(socket);
+            if (last == null || last.acknowledgedBytes != acknowledged)
+                last = new Progress(acknowledged, now);
+            progress.put(socket, last);
+            if (now - last.sinceNanos >= STALLED_NANOS) stalled.add(each);
+        }
+        return stalled;
     }
 }

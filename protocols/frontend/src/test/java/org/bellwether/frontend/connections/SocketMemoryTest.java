@@ -1,7 +1,6 @@
 package org.bellwether.frontend.connections;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -161,7 +160,7 @@ class SocketMemoryTest {
 
     @ParameterizedTest
     @EnumSource(names = {"EPOLL", "IO_URING"})
-    void slowReadersAreResetUntilTheRestFits(EventLoops.Kind kind) throws IOException {
+    void stalledReadersAreResetUntilTheRestFits(EventLoops.Kind kind) throws IOException {
         open(kind, 512 * KIB);
         var idle = connect();
         for (int i = 0; i < 30; i++)
@@ -191,17 +190,35 @@ class SocketMemoryTest {
     }
 
     @Test
-    void requestsMayWaitLongerThanReplies() throws IOException {
+    void requestsThatTheNodeDoesNotReadCostNoConnection() throws IOException {
         open(EventLoops.Kind.EPOLL, 8 * KIB);
         var socket = connect();
         clients.getFirst().getOutputStream().write(new byte[10 * KIB]);
         Await.eagerly("the request", () -> held(socket) > 8 * KIB);
 
-        tickAfter(Duration.ofSeconds(1));
-        tickAfter(Duration.ofSeconds(10));
+        for (int i = 0; i < 3; i++)
+            tickAfter(Duration.ofMinutes(1));
         assertTrue(socket.isOpen());
-        tickAfter(Duration.ofSeconds(10));
-        assertFalse(socket.isOpen());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EPOLL", "IO_URING"})
+    void aClientThatKeepsReadingStays(EventLoops.Kind kind) throws IOException {
+        open(kind, 8 * KIB);
+        var reading = connectSlowReader();
+        var stalled = connectSlowReader();
+
+        for (int i = 0; i < 5; i++) {
+            clients.getFirst().getInputStream().skipNBytes(1024 * KIB);
+            Await.eagerly("a full socket", () -> held(reading) >= 32 * KIB);
+            tickAfter(Duration.ofMinutes(1));
+        }
+
+        assertTrue(reading.isOpen());
+        Await.eagerly("the reset", () -> {
+            tickAfter(Duration.ofMinutes(1));
+            return !stalled.isOpen();
+        });
     }
 
     @Test
