@@ -200,6 +200,17 @@ class RangeImportTest extends NodeFixture {
     }
 
     @Test
+    void aFollowedKeyOfAWholeImportNeedsItsSpaceOnlyOnceToo() throws Exception {
+        pushKilobytes(2_000);
+        client.say("CONFIG SET quota-databases 0=3000000");
+        try (var live = new LiveImport(server(), options(null, true), reporter)) {
+            pushKilobytes(1);
+            live.finish(false);
+        }
+        assertEquals(2_003L, client.say("LLEN app[1]:list"));
+    }
+
+    @Test
     void aQueueThatAClientCreatesAfterItsLookupIsNamedToo() throws Exception {
         try (var claim = new ImportClaim(options(MISSING, false));
                 var run = new ImportRun(options(MISSING, false), reporter, RefusalAdvice.FOR_FILE);

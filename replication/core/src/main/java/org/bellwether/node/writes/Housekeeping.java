@@ -178,7 +178,7 @@ final class Housekeeping implements LogEnd {
 
     @Override
     public long sizeOf(KeySelection keys) {
-        return log.sizeOf(keys, layers().catalog());
+        return log.countedSizeOf(keys);
     }
 
     @Override

@@ -7,6 +7,7 @@ import org.bellwether.machine.FinishedEntry;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.machine.keyspace.QuotaMeter;
 import org.bellwether.machine.keyspace.RowChanges;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.eviction.Eviction;
@@ -70,6 +71,12 @@ final class LayeredLog {
         for (var entry : entries)
             if (entry.index > storage.appliedIndex()) bytes = entry.bytesAfter(bytes);
         return bytes;
+    }
+
+    /// Returns the size of a quota's keys at the end of the log, as the quota counts it.
+    long countedSizeOf(KeySelection keys) {
+        var catalog = layers.catalog();
+        return sizeOf(keys, catalog) - QuotaMeter.temporaryBytes(keys, catalog, layers);
     }
 
     /// Returns the size of a quota's keys at the end of the log; too low until they are counted.

@@ -52,7 +52,7 @@ final class QuotaCheck {
         var catalog = log.layers().catalog();
         full.entrySet().removeIf(each -> !catalog.quotas().all().contains(each.getKey())
                 || loop.nanoTime() - each.getValue().lastExcessNanos > FULL_NANOS
-                        && log.sizeOf(each.getKey().keys(), catalog) <= each.getKey().bytesMax());
+                        && log.countedSizeOf(each.getKey().keys()) <= each.getKey().bytesMax());
     }
 
     /// Returns a quota that forbids the entry's last write, or null.

@@ -202,6 +202,14 @@ public final class Catalog {
         return configuration.importedRange;
     }
 
+    /// Whether an import builds its values under this key.
+    boolean isTemporary(int database, Bytes key) {
+        var range = importedRange();
+        return range != null
+                ? range.isTemporary(database, key)
+                : key.equals(ImportedRange.TEMPORARY_KEY) && settings().isImporting();
+    }
+
     void setSettings(Settings stored) {
         configuration = Configuration.of(version, stored);
     }

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
@@ -29,7 +30,11 @@ public final class QuotaMeter {
     /// @param storage has the blocks of each row that lacks its size, because a change adds that
     QuotaMeter(ChangedRows rows, RowReader storage) {
         this.rows = rows;
-        this.storedBlocks = id -> {
+        this.storedBlocks = blocksIn(storage);
+    }
+
+    private static LongFunction<Block> blocksIn(RowReader storage) {
+        return id -> {
             var row = storage.get(RowKeys.ofBlock(id));
             if (row == null) throw Keyspace.missingBlock(id);
             return new Block(row.value().array());
@@ -58,15 +63,23 @@ public final class QuotaMeter {
     /// Returns the size of the values that an import is building among these keys. Each may be the second
     /// copy of a key, so it counts for a limit only when it gets that key's name.
     public long temporaryBytes(KeySelection keys) {
-        var catalog = rows.catalog();
-        var range = catalog.importedRange();
-        if (range == null) return 0;
+        return temporaryBytes(keys, rows.catalog(), rows::get, storedBlocks);
+    }
+
+    /// Returns the same between two entries.
+    public static long temporaryBytes(KeySelection keys, Catalog catalog, RowReader rows) {
+        return temporaryBytes(keys, catalog, rows::get, blocksIn(rows));
+    }
+
+    private static long temporaryBytes(KeySelection keys, Catalog catalog,
+            Function<Bytes, @Nullable Versioned> rows, LongFunction<Block> blocks) {
         var key = ImportedRange.TEMPORARY_KEY;
+        if (!key.startsWith(keys.prefix())) return 0;
         long bytes = 0;
         for (int database : keys.databases()) {
-            if (keys.contains(database, key) && range.isTemporary(database, key))
-                bytes += PrefixSizes.bytesOf(key, rows.get(catalog.rowKey(database, key)),
-                        storedBlocks);
+            if (catalog.isTemporary(database, key))
+                bytes += PrefixSizes.bytesOf(key, rows.apply(catalog.rowKey(database, key)),
+                        blocks);
         }
         return bytes;
     }
@@ -84,8 +97,7 @@ public final class QuotaMeter {
                 ? 0
                 : PrefixSizes.bytesOf(key, after, storedBlocks)
                         - PrefixSizes.bytesOf(key, before, storedBlocks);
-        var range = catalog.importedRange();
-        boolean counts = range == null || !range.isTemporary(database, key);
+        boolean counts = !catalog.isTemporary(database, key);
         for (; index >= 0; index = quotas.parent(index)) {
             growth.add(quotas.prefix(index), catalog.space(database), bytes);
             var limit = ofWrite == null ? null : quotas.limitOf(quotas.prefix(index), database);
