@@ -1,6 +1,7 @@
 package org.bellwether.store;
 
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -93,8 +94,9 @@ public interface Draft {
 
     /// Lists keys, with the script's own changes.
     ///
+    /// @param goesOn see [KeyPages#read]
     /// @return null if this draft cannot do that
-    default Result.@Nullable TypedPage scan(Read.ScanDatabase scan) {
+    default Result.@Nullable TypedPage scan(Read.ScanDatabase scan, LongPredicate goesOn) {
         return null;
     }
 }

@@ -27,17 +27,10 @@ public interface Listing extends AutoCloseable {
             Function<Result.Range, ? extends T> render, Consumer<? super T> done,
             Consumer<? super Outcome> failed);
 
-    /// Reads keys of all types, in any database, from the moment of this listing. It may block.
-    @FunctionalInterface
-    interface Pages {
-        Result.TypedPage read(Read.ScanDatabase scan);
-    }
-
-    /// Computes a result from a bounded number of pages of keys.
+    /// Reads keys of all types, in any database, from the moment of this listing.
     ///
-    /// @param task  called on a background thread
     /// @param reply called on the event loop, as for [KeyValueStore#read]
-    void scan(Function<Pages, Result> task, Duration timeout, Consumer<? super Outcome> reply);
+    void scan(Read.ScanDatabase scan, Duration timeout, Consumer<? super Outcome> reply);
 
     /// Whether this listing can still be read.
     boolean isOpen();

@@ -1,7 +1,9 @@
 package org.bellwether.store;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
@@ -26,6 +28,13 @@ public interface RedisStore extends KeyValueStore {
     /// Announces that single reads of these keys follow at once, in this order, which this node answers from its own
     /// data. This is only a hint for performance.
     void expect(List<Bytes> keys);
+
+    /// Computes a result from a few pages of this node's keys. With `--storage memory`, they can be
+    /// up to a minute old, because newer ones would have to be sorted first.
+    ///
+    /// @param task called on a background thread
+    void sampleKeys(Function<KeyPages, Result> task, Duration timeout,
+            Consumer<? super Outcome> reply);
 
     /// Returns the scripts in the cluster's membership, as far as this node has applied them.
     ScriptRecord scripts();

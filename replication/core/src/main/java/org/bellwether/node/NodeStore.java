@@ -42,6 +42,7 @@ import org.bellwether.store.Backup;
 import org.bellwether.store.ClusterEvent;
 import org.bellwether.store.Comparison;
 import org.bellwether.store.HistoryState;
+import org.bellwether.store.KeyPages;
 import org.bellwether.store.KeyStatistics;
 import org.bellwether.store.Listing;
 import org.bellwether.store.Messages;
@@ -298,6 +299,17 @@ public final class NodeStore implements RedisStore, Messages, ChangeFeed {
                     else
                         refused.accept(outcome);
                 }));
+    }
+
+    @Override
+    public void sampleKeys(Function<KeyPages, Result> task, Duration timeout,
+            Consumer<? super Outcome> reply) {
+        awaitCaughtUp(Consistency.LOCAL, timeout, PatientCaller.like(reply, outcome -> {
+            if (outcome instanceof Outcome.Applied)
+                maintenance.sampleKeys(task, timeout, reply);
+            else
+                reply.accept(outcome);
+        }));
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.bellwether.machine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.bellwether.api.Adopt;
 import org.bellwether.api.Bytes;
@@ -461,11 +462,11 @@ final class AtomicWrite implements Draft {
     }
 
     @Override
-    public Result.TypedPage scan(Read.ScanDatabase scan) {
+    public Result.TypedPage scan(Read.ScanDatabase scan, LongPredicate goesOn) {
         var refusal = scan.check(limits.requests());
         if (refusal != null) throw new IllegalArgumentException(refusal.toString());
         return guarded(() -> {
-            var page = keyspace.over(host.view()).page(scan);
+            var page = keyspace.over(host.view()).page(scan, goesOn);
             work.add((long) STEP_STEPS * (1 + page.keys().size()));
             return page;
         });

@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -85,9 +86,9 @@ final class ViewDraft implements Draft {
     }
 
     @Override
-    public Result.TypedPage scan(Read.ScanDatabase scan) {
+    public Result.TypedPage scan(Read.ScanDatabase scan, LongPredicate goesOn) {
         return guarded(() -> {
-            var page = keys.page(scan);
+            var page = keys.page(scan, goesOn);
             work.add((long) DryRun.KEY_STEPS * (1 + page.keys().size()));
             return page;
         });

@@ -101,7 +101,7 @@ public final class SampleStore implements KeyValueStore {
             }
 
             @Override
-            public void scan(Function<Pages, Result> task, Duration timeout,
+            public void scan(Read.ScanDatabase scan, Duration timeout,
                     Consumer<? super Outcome> reply) {
                 throw new AssertionError("HTTP reads ranges");
             }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// again, only after a write between two pages.
 public final class KeyListing implements Consumer<Outcome> {
     /// The commands that hold the listings read all their pages first.
-    static final Duration LISTING_WAIT_MAX = Duration.ofSeconds(60);
+    private static final Duration LISTING_WAIT_MAX = Duration.ofSeconds(60);
 
     private final RespRequest request;
     private final Bytes prefix;
@@ -80,7 +80,7 @@ public final class KeyListing implements Consumer<Outcome> {
 
     private void scan(Read.ScanDatabase scan, Consumer<? super Outcome> done) {
         if (listing != null) {
-            listing.scan(pages -> pages.read(scan), RespRequest.TIMEOUT, request.caller(done));
+            listing.scan(scan, RespRequest.TIMEOUT, request.caller(done));
             return;
         }
         request.readUnchecked(scan, outcome -> {

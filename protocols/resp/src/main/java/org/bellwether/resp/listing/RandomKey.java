@@ -2,30 +2,27 @@ package org.bellwether.resp.listing;
 
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.frontend.security.Access;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.session.DrawnKeys;
 import org.bellwether.resp.session.RespRequest;
 import org.bellwether.resp.session.ScriptContext;
-import org.bellwether.store.Listing;
 import org.jspecify.annotations.Nullable;
 
 /// `RANDOMKEY`, which returns the first of these:
 ///
 /// 1. a key that an earlier call has [drawn][DrawnKeys], if it still exists;
-/// 2. a key of the first page, if that has all keys that the client may read;
-/// 3. a key that the [KeySampler] draws;
-/// 4. a key of the first page, if the client's patterns exclude all that were drawn.
+/// 2. a key that the [KeySampler] draws, if it still exists;
+/// 3. one of the first keys that the client may read.
 public final class RandomKey {
-    private static final Read.Scan FIRST_PAGE = new Read.Scan(null, 256);
+    private static final Read.Scan FIRST_PAGE = new Read.Scan(null, 8);
 
     private final RespRequest request;
     private final Access access;
@@ -44,28 +41,26 @@ public final class RandomKey {
             var keys = ((Result.Page) result).keys();
             write(keys.isEmpty() ? null : keys.getFirst(), out);
         });
-        new RandomKey(request).checkDrawnKey();
+        new RandomKey(request).begin();
     }
 
     public static void reply(ScriptContext script, ReplyWriter out) {
         var drawn = script.cursors().drawnKeys();
         var key = drawn.take(script.database(), script.access(), System.nanoTime());
         if (key == null || !script.scan(new Read.Scan(key, null, 1)).keys().contains(key)) {
-            var page = ReadableKeys.pageOf(script, FIRST_PAGE).keys();
-            var keys = page.size() < FIRST_PAGE.count()
-                    ? List.<Bytes>of()
-                    : KeySampler.draw(script.access().readablePrefixes(Bytes.EMPTY),
-                            scan -> script.scan(scan).keys(), ThreadLocalRandom.current());
-            key = orOneOf(page,
-                    drawn.replace(script.database(), script.access(), keys, System.nanoTime()));
+            var keys = sample(script.access(), (scan, goesOn) -> script.scan(scan, goesOn).keys());
+            key = drawn.replace(script.database(), script.access(), keys, System.nanoTime());
         }
-        write(key, out);
+        write(key != null ? key : oneOf(ReadableKeys.pageOf(script, FIRST_PAGE).keys()), out);
     }
 
-    private static @Nullable Bytes orOneOf(List<Bytes> page, @Nullable Bytes drawnKey) {
-        return drawnKey != null || page.isEmpty()
-                ? drawnKey
-                : page.get(ThreadLocalRandom.current().nextInt(page.size()));
+    private static List<Bytes> sample(Access access, KeySampler.Source source) {
+        return new KeySampler(source, key -> access.allows(Permission.READ, key),
+                ThreadLocalRandom.current()).draw(access.readablePrefixes(Bytes.EMPTY));
+    }
+
+    private static @Nullable Bytes oneOf(List<Bytes> page) {
+        return page.isEmpty() ? null : page.get(ThreadLocalRandom.current().nextInt(page.size()));
     }
 
     private static void write(@Nullable Bytes key, ReplyWriter out) {
@@ -76,10 +71,17 @@ public final class RandomKey {
         }
     }
 
-    private void checkDrawnKey() {
-        var key = drawn.take(database, access, request.session().server().nowNanos());
+    private void begin() {
+        answerIfPresent(drawn.take(database, access, nowNanos()), this::draw);
+    }
+
+    private long nowNanos() {
+        return request.session().server().nowNanos();
+    }
+
+    private void answerIfPresent(@Nullable Bytes key, Runnable otherwise) {
         if (key == null) {
-            readFirstPage();
+            otherwise.run();
             return;
         }
         request.read(CommandPlan.inDatabase(database, new Read.Count(List.of(key))), outcome -> {
@@ -88,44 +90,34 @@ public final class RandomKey {
             } else if (count > 0) {
                 answer(key, at);
             } else {
-                readFirstPage();
+                otherwise.run();
             }
         });
+    }
+
+    private void draw() {
+        request.session().server().store().sampleKeys(
+                pages -> new Result.Page(sample(access, (scan, goesOn) -> pages
+                        .read(new Read.ScanDatabase(database, scan), goesOn).keys())),
+                RespRequest.TIMEOUT, request.caller(this::onDrawn));
+    }
+
+    private void onDrawn(Outcome outcome) {
+        if (outcome instanceof Outcome.Applied(Result.Page(var keys), var _)) {
+            answerIfPresent(drawn.replace(database, access, keys, nowNanos()), this::readFirstPage);
+        } else {
+            request.accept(outcome);
+        }
     }
 
     private void readFirstPage() {
         ReadablePage.read(request, FIRST_PAGE, outcome -> {
-            if (!(outcome instanceof Outcome.Applied(Result.TypedPage(var page, var _), var at))) {
-                request.accept(outcome);
-            } else if (page.size() < FIRST_PAGE.count()) {
-                choose(List.of(), page, at);
+            if (outcome instanceof Outcome.Applied(Result.TypedPage(var page, var _), var at)) {
+                answer(oneOf(page), at);
             } else {
-                // The page has shown that this node is up to date.
-                request.session().server().store().list(Bytes.EMPTY, Consistency.LOCAL,
-                        KeyListing.LISTING_WAIT_MAX, listing -> draw(listing, page),
-                        request.caller(request));
+                request.accept(outcome);
             }
         });
-    }
-
-    private void draw(Listing listing, List<Bytes> page) {
-        var prefixes = access.readablePrefixes(Bytes.EMPTY);
-        Consumer<Outcome> done = outcome -> {
-            listing.close();
-            if (outcome instanceof Outcome.Applied(Result.Page(var keys), var at)) {
-                choose(keys, page, at);
-            } else {
-                request.accept(outcome);
-            }
-        };
-        listing.scan(pages -> new Result.Page(KeySampler.draw(prefixes,
-                scan -> pages.read(new Read.ScanDatabase(database, scan)).keys(),
-                ThreadLocalRandom.current())), RespRequest.TIMEOUT, request.caller(done));
-    }
-
-    private void choose(List<Bytes> keys, List<Bytes> page, Revision at) {
-        long nowNanos = request.session().server().nowNanos();
-        answer(orOneOf(page, drawn.replace(database, access, keys, nowNanos)), at);
     }
 
     private void answer(@Nullable Bytes key, Revision at) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -400,11 +401,11 @@ final class ScriptRun implements ScriptContext {
     }
 
     @Override
-    public Result.TypedPage scan(Read.Scan scan) {
+    public Result.TypedPage scan(Read.Scan scan, LongPredicate goesOn) {
         // No key is as long as such a prefix.
         if (scan.prefix().length() > host.store().limits().keyBytesMax())
             return new Result.TypedPage(List.of(), List.of());
-        var page = draft.scan(new Read.ScanDatabase(database, scan));
+        var page = draft.scan(new Read.ScanDatabase(database, scan), goesOn);
         // The node runs such a read again, on a view.
         if (page == null)
             throw new ScriptStoppedException("ERR a script cannot list keys on the event loop");

@@ -1,5 +1,6 @@
 package org.bellwether.resp.session;
 
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
@@ -22,7 +23,12 @@ public interface ScriptContext extends CommandContext {
     /// permissions.
     ///
     /// @throws org.bellwether.redis.toolkit.CommandError if this script cannot list keys
-    Result.TypedPage scan(Read.Scan scan);
+    default Result.TypedPage scan(Read.Scan scan) {
+        return scan(scan, _ -> true);
+    }
+
+    /// @param goesOn see [org.bellwether.store.KeyPages#read]
+    Result.TypedPage scan(Read.Scan scan, LongPredicate goesOn);
 
     /// Returns the number of keys, with the script's own writes. It checks no permissions.
     long keyCount(int database);

@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
@@ -21,6 +22,7 @@ import org.bellwether.node.background.TableReader;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.node.requests.TimeoutCheck;
+import org.bellwether.store.KeyPages;
 import org.jspecify.annotations.Nullable;
 
 /// Reads pages of keys, in order, in the background. Each page comes from a new view: its scan may
@@ -51,8 +53,8 @@ public final class KeyScans implements TableReader {
     private int reading;
     private final Deque<QueuedScan> queued = new ArrayDeque<>();
 
-    private record QueuedScan(@Nullable Bytes after, Function<KeyView, Result> pages,
-            PendingRead read) {}
+    private record QueuedScan(Supplier<Shared> view, Function<KeyView, Result> pages,
+            Consumer<Result> onRead, PendingRead read) {}
 
     /// A view, with the number of scans that use it.
     private static final class Shared {
@@ -93,17 +95,28 @@ public final class KeyScans implements TableReader {
         read(scan.scan().after(), view -> view.page(scan), read);
     }
 
-    private void read(@Nullable Bytes after, Function<KeyView, Result> pages, PendingRead read) {
+    /// See [org.bellwether.store.RedisStore#sampleKeys].
+    public void sample(Function<KeyPages, Result> task, Duration timeout,
+            Consumer<? super Outcome> reply) {
+        add(new QueuedScan(this::recentView, view -> task.apply(view::page), _ -> {},
+                new PendingRead(new Read.Scan(null, 1), loop.nanoTime() + timeout.toNanos(),
+                        reply)));
+    }
 
-        waiting.add(read);
-        queued.addLast(new QueuedScan(after, pages, read));
+    private void read(@Nullable Bytes after, Function<KeyView, Result> pages, PendingRead read) {
+        add(new QueuedScan(() -> viewFor(after), pages, this::noteEnd, read));
+    }
+
+    private void add(QueuedScan scan) {
+        waiting.add(scan.read);
+        queued.addLast(scan);
         startQueued();
     }
 
     private void startQueued() {
         while (reading < READING_MAX && !queued.isEmpty()) {
             var next = queued.removeFirst();
-            if (!next.read.isAnswered()) start(next.after, next.pages, next.read);
+            if (!next.read.isAnswered()) start(next);
         }
     }
 
@@ -114,16 +127,15 @@ public final class KeyScans implements TableReader {
             answer(scan.read, notReady.get());
     }
 
-    private void start(@Nullable Bytes after, Function<KeyView, Result> pages, PendingRead read) {
-        var from = viewFor(after);
+    private void start(QueuedScan scan) {
+        var read = scan.read;
+        var from = scan.view.get();
         from.usedNanos = loop.nanoTime();
         from.readers++;
         reading++;
-        background.read(read, () -> pages.apply(from.view), page -> {
+        background.read(read, () -> scan.pages.apply(from.view), page -> {
             done(from);
-            noteEnd(page instanceof Result.TypedPage typed
-                    ? typed.keys()
-                    : ((Result.Page) page).keys());
+            scan.onRead.accept(page);
             answer(read, new Outcome.Applied(page, from.view.rows().revision()));
         }, why -> {
             done(from);
@@ -135,7 +147,10 @@ public final class KeyScans implements TableReader {
         if (waiting.remove(read)) read.answer(outcome);
     }
 
-    private void noteEnd(List<Bytes> page) {
+    private void noteEnd(Result result) {
+        var page = result instanceof Result.TypedPage typed
+                ? typed.keys()
+                : ((Result.Page) result).keys();
         if (!page.isEmpty()) pageEnds.merge(page.getLast().hashCode(), 1, Integer::sum);
         if (pageEnds.size() > PAGE_ENDS_MAX) pageEnds.pollFirstEntry();
     }
@@ -143,6 +158,10 @@ public final class KeyScans implements TableReader {
     private Shared viewFor(@Nullable Bytes after) {
         if (after == null || !pageEnds.containsKey(after.hashCode())) return newView();
         pageEnds.computeIfPresent(after.hashCode(), (_, pages) -> pages == 1 ? null : pages - 1);
+        return recentView();
+    }
+
+    private Shared recentView() {
         return sharedView != null && sharedView.view.rows().hasSlowFirstScan()
                 ? sharedView
                 : newView();

@@ -16,6 +16,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
+import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.KeyView;
@@ -181,11 +182,11 @@ public final class Listings {
         }
 
         @Override
-        public void scan(Function<Pages, Result> task, Duration timeout,
+        public void scan(Read.ScanDatabase scan, Duration timeout,
                 Consumer<? super Outcome> reply) {
             isCheapScan = !view.rows().hasSlowFirstScan();
             readPage(timeout, reply, () -> {
-                var page = new Outcome.Applied(task.apply(view::page), revision());
+                var page = new Outcome.Applied(view.page(scan), revision());
                 return () -> reply.accept(page);
             });
         }

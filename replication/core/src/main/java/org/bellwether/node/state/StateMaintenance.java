@@ -3,6 +3,7 @@ package org.bellwether.node.state;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
@@ -10,6 +11,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
+import org.bellwether.api.Result;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.keyspace.KeyView;
@@ -53,6 +55,7 @@ import org.bellwether.storage.SnapshotStorage;
 import org.bellwether.store.Backup;
 import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.store.Comparison;
+import org.bellwether.store.KeyPages;
 import org.bellwether.store.KeyStatistics;
 import org.bellwether.store.Listing;
 import org.bellwether.store.NodeLimits;
@@ -362,6 +365,11 @@ public final class StateMaintenance {
             scans.read(ofDatabase, read);
         else
             scans.read((Read.Scan) scan, read);
+    }
+
+    public void sampleKeys(Function<KeyPages, Result> task, Duration timeout,
+            Consumer<? super Outcome> reply) {
+        scans.sample(task, timeout, reply);
     }
 
     /// Opens a listing of the keys with a prefix, as soon as it has a place.

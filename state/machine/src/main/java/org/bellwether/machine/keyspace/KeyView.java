@@ -3,6 +3,7 @@ package org.bellwether.machine.keyspace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.LongPredicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Read;
@@ -123,16 +124,21 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
     public Result.Page page(Read.Scan scan) {
         return new Result.Page(
                 page(0, scan, (key, row) -> !key.isEmpty()
-                        && (!CollectionRow.isIn(row) || SplitStrings.isIn(row))).keys());
+                        && (!CollectionRow.isIn(row) || SplitStrings.isIn(row)), _ -> true).keys());
     }
 
     /// Answers a [Read.ScanDatabase].
     public Result.TypedPage page(Read.ScanDatabase read) {
-        return page(read.database(), read.scan(), (_, _) -> true);
+        return page(read, _ -> true);
+    }
+
+    /// See [org.bellwether.store.KeyPages#read].
+    public Result.TypedPage page(Read.ScanDatabase read, LongPredicate goesOn) {
+        return page(read.database(), read.scan(), (_, _) -> true, goesOn);
     }
 
     private Result.TypedPage page(int database, Read.Scan scan,
-            BiPredicate<Bytes, Versioned> isWanted) {
+            BiPredicate<Bytes, Versioned> isWanted, LongPredicate goesOn) {
         var prefix = scan.prefix();
         var after = scan.after();
         var from = after == null || after.compareTo(prefix) < 0 ? prefix : View.after(after);
@@ -144,7 +150,8 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
                 if (now.isPast(row.expires()) || !isWanted.test(key, row)) return true;
                 keys.add(key);
                 types.add(typeOf(row).redisName());
-                return keys.size() < scan.count();
+                return goesOn.test((long) key.length() + row.value().length())
+                        && keys.size() < scan.count();
             });
         }
         return new Result.TypedPage(keys, types);
