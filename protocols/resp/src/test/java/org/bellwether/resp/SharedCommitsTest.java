@@ -347,6 +347,8 @@ class SharedCommitsTest {
     void messagesAndWritesTakeEffectInTheirOrder() throws IOException {
         admin.say("CONFIG SET notify-keyspace-events E$");
         for (var node : ports.leaderAndReplica()) {
+            // The read waits until this node has the earlier writes and their messages.
+            ports.connect(node).say("GET k");
             var subscriber = ports.subscribe(node, "news");
             subscriber.say("SUBSCRIBE __keyevent@0__:set");
             for (var between : List.of("", "GET k; ")) {
