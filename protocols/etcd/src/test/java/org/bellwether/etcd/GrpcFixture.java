@@ -22,6 +22,7 @@ import org.bellwether.etcd.proto.RangeResponse;
 import org.bellwether.etcd.proto.RevisionRequest;
 import org.bellwether.etcd.proto.TxnRequest;
 import org.bellwether.etcd.proto.TxnResponse;
+import org.bellwether.node.EndlessScript;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +64,10 @@ abstract class GrpcFixture {
     @AfterAll
     void stop() throws Exception {
         cluster.close();
+    }
+
+    EndlessScript occupyLeader() {
+        return new EndlessScript(cluster.nodes.leader());
     }
 
     GrpcStream open(String method) throws Exception {

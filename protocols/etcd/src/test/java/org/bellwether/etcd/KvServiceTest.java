@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,14 @@ class KvServiceTest extends GrpcFixture {
             assertEquals(expected, textOf(response.getKvsList()));
             assertEquals(3, response.getCount());
             assertEquals(hasMore, response.getMore());
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void firstWriteOfAPrefixThatTimesOutBehindAScriptIsNotToldOfALostLeader() throws Exception {
+        try (var _ = occupyLeader()) {
+            assertEquals("8 etcdserver: too many requests", errorOf("KV/Put", "key: 'behind/k'"));
         }
     }
 

@@ -121,13 +121,15 @@ public final class EtcdNode {
             return;
         }
         store.write(keep, TIMEOUT, rpc.<Outcome>guarded(outcome -> {
-            // Once this node has applied it, the other keys of the prefix need no write.
-            if (outcome instanceof Outcome.Applied)
-                whenCaughtUp(rpc, _ -> withHistories(rpc, request, ranges, then));
-            else if (outcome instanceof Outcome.Refused)
-                then.run();
-            else
-                throw RpcError.Known.NO_LEADER.error();
+            switch (outcome) {
+                // Once this node has applied it, the other keys of the prefix need no write.
+                case Outcome.Applied _ ->
+                    whenCaughtUp(rpc, _ -> withHistories(rpc, request, ranges, then));
+                case Outcome.Refused _ -> then.run();
+                // The client's own request has not run.
+                case Outcome.Unknown _ -> throw RpcError.Known.NO_LEADER.error();
+                default -> throw EtcdTerms.errorOf(outcome);
+            }
         }));
     }
 
