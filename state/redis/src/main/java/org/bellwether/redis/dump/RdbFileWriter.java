@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.rows.Location;
@@ -25,6 +26,7 @@ public final class RdbFileWriter {
     static final byte[] BY_SCORE = {StoredSortedSet.BY_SCORE};
 
     private static final int PART_BYTES = 64 * 1024;
+    private static final Pattern VALKEY_NAME = Pattern.compile("(?<![\\w.])server\\s*\\.\\s*\\w");
 
     private final RdbFormat format;
     private final Consumer<byte[]> receiver;
@@ -43,6 +45,8 @@ public final class RdbFileWriter {
             omit(RdbOmission.LIBRARIES, 1);
             return;
         }
+        if (!format.isOfValkey() && VALKEY_NAME.matcher(code.toUtf8()).find())
+            omit(RdbOmission.VALKEY_NAME, 1);
         out.writeByte(RdbFileReader.FUNCTION);
         writeString(code.array());
     }

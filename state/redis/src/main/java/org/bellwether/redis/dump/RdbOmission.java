@@ -15,6 +15,9 @@ public enum RdbOmission {
             "%d streams have a value of 16,378 or 2,097,146 bytes, on"
                     + " which Redis 8.8.0 to 8.8.4, 8.10.0 to 8.10.3 and Valkey 9.1.0 crash with this file;"
                     + " for those, use --for redis-8.8 or --for valkey-9.1.0"), //
+    VALKEY_NAME("libraries-for-valkey", "%d libraries of functions use Valkey's name `server`, on"
+            + " which Redis can fail to load this file; for Redis, load them with `redis` in its"
+            + " place, and export again"), //
     KEPT_POPS("returned-pops", "in this file, the jobs of %d unconfirmed pops are back in their"
             + " queues, and may run twice; to avoid that, stop the workers first");
 
