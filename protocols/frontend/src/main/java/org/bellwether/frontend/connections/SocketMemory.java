@@ -162,23 +162,20 @@ public final class SocketMemory {
         });
     }
 
-    /// Ends when the sockets are within the limit, or their replies are within half of it.
     private void resetIfOverLimit() {
         if (bytes <= bytesMax) {
             progress = Map.of();
             return;
         }
-        long replyBytes = holders.stream().mapToLong(Holder::replyBytes).sum();
         var stalled = findStalled();
-        stalled.sort(Comparator.comparingInt(Holder::replyBytes));
-        while (bytes > bytesMax && replyBytes > bytesMax / 2 && !stalled.isEmpty()) {
+        stalled.sort(Comparator.comparingLong(each -> each.usage.held().total()));
+        while (bytes > bytesMax && !stalled.isEmpty()) {
             var largest = stalled.removeLast();
             resets.warn("resetting the connection from {}, which has stopped reading and whose"
                     + " socket holds {} bytes: the sockets of all clients exceed the limit of {}"
                     + " bytes, which --memory-limit raises",
                     largest.connection.channel().remoteAddress(), largest.usage.held().total(),
                     bytesMax);
-            replyBytes -= largest.replyBytes();
             bytes -= largest.usage.held().total();
             largest.connection.reset();
         }
