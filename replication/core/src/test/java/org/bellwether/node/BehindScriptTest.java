@@ -96,6 +96,36 @@ class BehindScriptTest {
     }
 
     @Test
+    void writeThatWasLostWithTheLinkIsRepeated_althoughARenewalHasPassedIt() {
+        long lease = grant();
+        var leader = cluster.leader();
+        var replica = cluster.replica();
+        var lost = new CompletableFuture<PeerMessage>();
+        var asked = new CompletableFuture<PeerMessage>();
+        replica.transport.sendFilter = message -> {
+            boolean isFence = message instanceof PeerMessage.FenceRequest;
+            if (isFence) asked.complete(message);
+            return isFence || message instanceof PeerMessage.Forward && lost.complete(message)
+                    ? Optional.empty()
+                    : Optional.of(message);
+        };
+        var put = replica.store.write(new Command.Put(KEY, KEY), TIMEOUT);
+        Await.eagerly("the forward", lost::isDone);
+        replica.loop.execute(() -> replica.transport.reconnect(leader.self.id()));
+        Await.eagerly("the fence", asked::isDone);
+        // The renewal shares an entry with this write.
+        leader.transport.dropsReceived = message -> {
+            if (message instanceof PeerMessage.Forward)
+                leader.node.store().write(new Command.Put(Bytes.utf8("other"), KEY), TIMEOUT,
+                        _ -> {});
+            return false;
+        };
+        renew(replica, lease).join().orThrow();
+        replica.transport.sendFilter = Optional::of;
+        put.join().orThrow();
+    }
+
+    @Test
     void renewalStaysBehindTheRevocationOfItsLease() {
         long revoked = grant();
         long other = grant();

@@ -87,6 +87,11 @@ public final class PendingWrite extends PendingCall {
         return id instanceof RequestId.BlockedPop || id.wantsReceipt();
     }
 
+    /// Whether this only renews a lease. It changes no row, so it may run twice, and out of order.
+    public boolean isMereRenewal() {
+        return command.isRenewal && ack == Ack.QUORUM;
+    }
+
     /// Whether the write is for the leader of one term. Only its sender may pass it to another.
     public boolean isBoundToTerm() {
         return addressee instanceof Addressee.LeaderOfTerm;

@@ -73,7 +73,8 @@ public final class SentForward extends SentRequest {
         for (int i = 0; i < callers.size(); i++) {
             var write = callers.get(i);
             if (write.isAnswered() || write.fallback != null) continue;
-            if (runWrites.isOvertaken(this, i) && !write.command.isSequence)
+            if (runWrites.isOvertaken(this, i) && !write.command.isSequence
+                    && !write.isMereRenewal())
                 write.answer(OVERTAKEN);
             else
                 sender.repeat(write);

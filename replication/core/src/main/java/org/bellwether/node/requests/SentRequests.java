@@ -146,7 +146,7 @@ public final class SentRequests {
             } else {
                 // A renewal may pass earlier writes, which can still be repeated.
                 if (write.command.change == null && write.ack != Ack.LEADER
-                        && !write.command.isRenewal && isResult(answer.outcome()))
+                        && !write.isMereRenewal() && isResult(answer.outcome()))
                     runWrites.add(forward, answer.index());
                 write.answer(answer.outcome());
             }

@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
-import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
@@ -149,7 +148,7 @@ public final class Inbox {
     }
 
     /// Takes the renewals of leases, which change nothing, and so need not wait for other writes.
-    /// One stays behind the grant or the revocation of its lease.
+    /// One stays behind a grant or a revocation of its lease that waits here.
     List<PendingWrite> takeRenewals() {
         if (renewals == 0) return List.of();
         var edited = new HashSet<Long>();
@@ -157,8 +156,7 @@ public final class Inbox {
             if (!(write.command.ifSmall() instanceof LeaseEdit edit)) return false;
             if (edit instanceof LeaseEdit.Grant || edit instanceof LeaseEdit.Revoke)
                 edited.add(edit.id());
-            return write.command.isRenewal && write.ack == Ack.QUORUM
-                    && !edited.contains(edit.id());
+            return write.isMereRenewal() && !edited.contains(edit.id());
         });
     }
 

@@ -53,9 +53,9 @@ final class ReceiptWriter {
     }
 
     /// A sequence that has changed nothing can run again at any time, because nothing of its client
-    /// runs behind it.
+    /// runs behind it. So can a renewal.
     static boolean needsReceipt(PendingWrite write, Outcome outcome) {
-        return write.id.wantsReceipt()
+        return write.id.wantsReceipt() && !write.isMereRenewal()
                 && !(outcome instanceof Outcome.Applied(Result.Performed steps, var _)
                         && !steps.hasChanged());
     }

@@ -26,7 +26,8 @@
 ///    ([LeaderWrites#fence]). Applying the log up to there ends the doubt.
 ///
 /// Later writes of the origin wait meanwhile, so a repeated write keeps its place ([WriteOrder]). A
-/// write that has changed nothing needs no entry; see [UnchangedWrites].
+/// write that has changed nothing needs no entry; see [UnchangedWrites]. The renewal of a lease is
+/// outside this argument: it is idempotent, has no receipt, and passes the writes that must wait.
 ///
 /// Without proof, the write is not repeated, and its outcome is *unknown*; `UnknownOutcomes.Cause`
 /// lists the cases. A write with `Ack.LEADER` is answered before the commit, and can be lost.
