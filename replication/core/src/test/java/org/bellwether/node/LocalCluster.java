@@ -89,8 +89,8 @@ public final class LocalCluster implements AutoCloseable {
     private final List<RunningNode> running = new ArrayList<>();
     /// Version of the state machine for nodes that are started later.
     public int machineVersion;
-    /// The heap that later nodes assume.
-    long heapBytes = Long.MAX_VALUE;
+    /// The heap that later nodes assume. It allows writes of 128 MiB, which fit the heap of a test.
+    long heapBytes = 2L << 30;
 
     /// Called for each node before it starts.
     public volatile Consumer<RunningNode> beforeStart = _ -> {

@@ -67,13 +67,14 @@ class WriteLimitTest {
             upgraded.store.write(new Command.Upgrade(), LocalCluster.TIMEOUT).join().orThrow();
             awaitLimit(cluster, 256 << 20);
         }
+        assertEquals(512 << 20, Limits.writeBytesFor(64 * GIB));
         assertEquals(128 << 20, Limits.DEFAULT.forHeapOf(4 * GIB).requestBytesMax());
     }
 
     @Test
     void aWriteIsNotOfferedAgainAfterTheLimitHasFallen(@TempDir Path directory) throws Exception {
         try (var cluster = new LocalCluster(directory, 2)) {
-            awaitLimit(cluster, Limits.WRITE_BYTES_MAX);
+            awaitLimit(cluster, 2 * GIB / 16);
             var leader = cluster.leader();
             var replica = cluster.replica();
             var offered = new CompletableFuture<PeerMessage>();
@@ -101,7 +102,7 @@ class WriteLimitTest {
     void aSmallMemberLowersTheLimit_alsoWhileItIsDown_untilItIsRemoved(@TempDir Path directory)
             throws Exception {
         try (var cluster = new LocalCluster(directory, 3)) {
-            awaitLimit(cluster, Limits.WRITE_BYTES_MAX);
+            awaitLimit(cluster, 2 * GIB / 16);
 
             cluster.heapBytes = GIB;
             var small = cluster.join(cluster.leader(), "small");
@@ -114,7 +115,7 @@ class WriteLimitTest {
 
             cluster.leader().store.write(new Command.Remove(small.self.id()), LocalCluster.TIMEOUT)
                     .join().orThrow();
-            awaitLimit(cluster, Limits.WRITE_BYTES_MAX);
+            awaitLimit(cluster, 2 * GIB / 16);
         }
     }
 }

@@ -133,7 +133,7 @@ class LeaderExecutionTest {
         assertEqualTables();
         var revision = cluster.leader().metadata().revision();
 
-        // The replies would have 144 MiB.
+        // The replies would have 144 MiB, and these heaps allow 128.
         var steps = new ArrayList<Step>(List.of(call("SADD", "set", "first"), TRY_LOCK));
         steps.addAll(Collections.nCopies(12, query("LRANGE", "list", "0", "-1")));
         steps.add(new Command.Delete(Bytes.utf8("list")));
