@@ -199,6 +199,20 @@ class RangeImportTest extends NodeFixture {
         assertEquals(2_003L, client.say("LLEN app[1]:list"));
     }
 
+    /// The leader checks the quota after such a write has left its thread.
+    @Test
+    void aSlowWriteIsCheckedAgainstItsQuotaDuringAnImport() throws Exception {
+        var moved = new ImportedRange(new KeySelection(Bytes.utf8("bellwether:"), 0),
+                new KeySelection(Bytes.utf8("bellwether:"), 3), true);
+        client.sayAll("CONFIG SET quota-databases 3=3000000; SELECT 3");
+        try (var claim = new ImportClaim(options(moved, false));
+                var run = new ImportRun(options(moved, false), reporter, RefusalAdvice.FOR_FILE)) {
+            claim.takeAndKeep("file", _ -> {}, run.writer);
+            assertEquals("+OK",
+                    client.eval("for i = 1, 1e7 do end return redis.call('set', 'slow', 1)"));
+        }
+    }
+
     @Test
     void aFollowedKeyOfAWholeImportNeedsItsSpaceOnlyOnceToo() throws Exception {
         pushKilobytes(2_000);

@@ -364,8 +364,7 @@ public final class OpenEntry {
     public long sizeOf(KeySelection keys, ToLongFunction<Catalog> sizeBefore) {
         var catalog = keyspace.catalog();
         return (keyspace.isCleared() ? 0 : sizeBefore.applyAsLong(catalog))
-                + keyspace.quotas().growth().of(keys, catalog)
-                - keyspace.quotas().temporaryBytes(keys);
+                + keyspace.quotas().countedGrowth(keys);
     }
 
     /// Returns what the last write has taken from queues, or has returned to them.

@@ -178,7 +178,7 @@ final class Housekeeping implements LogEnd {
 
     @Override
     public long sizeOf(KeySelection keys) {
-        return log.countedSizeOf(keys);
+        return log.countedSizeOf(keys, layers().catalog());
     }
 
     @Override

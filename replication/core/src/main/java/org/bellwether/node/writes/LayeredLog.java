@@ -74,15 +74,14 @@ final class LayeredLog {
     }
 
     /// Returns the size of a quota's keys at the end of the log, as the quota counts it.
-    long countedSizeOf(KeySelection keys) {
-        var catalog = layers.catalog();
+    long countedSizeOf(KeySelection keys, Catalog catalog) {
         return sizeOf(keys, catalog) - QuotaMeter.temporaryBytes(keys, catalog, layers);
     }
 
     /// Returns the size of a quota's keys at the end of the log; too low until they are counted.
     ///
     /// @param catalog of the last entry, or of an open one
-    long sizeOf(KeySelection keys, Catalog catalog) {
+    private long sizeOf(KeySelection keys, Catalog catalog) {
         long bytes = eviction.quotaSizes().of(keys, catalog);
         for (var entry : entries) {
             if (entry.index <= storage.appliedIndex()) continue;

@@ -52,7 +52,8 @@ final class QuotaCheck {
         var catalog = log.layers().catalog();
         full.entrySet().removeIf(each -> !catalog.quotas().all().contains(each.getKey())
                 || loop.nanoTime() - each.getValue().lastExcessNanos > FULL_NANOS
-                        && log.countedSizeOf(each.getKey().keys()) <= each.getKey().bytesMax());
+                        && log.countedSizeOf(each.getKey().keys(), catalog) <= each.getKey()
+                                .bytesMax());
     }
 
     /// Returns a quota that forbids the entry's last write, or null.
@@ -106,7 +107,7 @@ final class QuotaCheck {
     }
 
     private long sizeOf(OpenEntry entry, Quota quota) {
-        return entry.sizeOf(quota.keys(), catalog -> log.sizeOf(quota.keys(), catalog));
+        return entry.sizeOf(quota.keys(), catalog -> log.countedSizeOf(quota.keys(), catalog));
     }
 
     private boolean isCounted(Quota quota) {

@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
@@ -24,6 +23,7 @@ public final class QuotaMeter {
     private final ChangedRows rows;
     private final LongFunction<Block> storedBlocks;
     private final PrefixSizes growth = new PrefixSizes();
+    private final PrefixSizes temporaryGrowth = new PrefixSizes();
     /// Null unless the leader executes the entry.
     private @Nullable Map<Quota, Long> ofWrite;
 
@@ -60,26 +60,22 @@ public final class QuotaMeter {
         return ofWrite == null ? Collections.emptyMap() : ofWrite;
     }
 
+    /// Returns the growth of some keys by the entry so far, without its [#temporaryBytes]. It reads
+    /// no row, because the entry's budget may be used up, and its thread may have ended.
+    public long countedGrowth(KeySelection keys) {
+        return growth.of(keys, rows.catalog()) - temporaryGrowth.of(keys, rows.catalog());
+    }
+
     /// Returns the size of the values that an import is building among these keys. Each may be the second
     /// copy of a key, so it counts for a limit only when it gets that key's name.
-    public long temporaryBytes(KeySelection keys) {
-        return temporaryBytes(keys, rows.catalog(), rows::get, storedBlocks);
-    }
-
-    /// Returns the same between two entries.
     public static long temporaryBytes(KeySelection keys, Catalog catalog, RowReader rows) {
-        return temporaryBytes(keys, catalog, rows::get, blocksIn(rows));
-    }
-
-    private static long temporaryBytes(KeySelection keys, Catalog catalog,
-            Function<Bytes, @Nullable Versioned> rows, LongFunction<Block> blocks) {
         var key = ImportedRange.TEMPORARY_KEY;
         if (!key.startsWith(keys.prefix())) return 0;
         long bytes = 0;
         for (int database : keys.databases()) {
             if (catalog.isTemporary(database, key))
-                bytes += PrefixSizes.bytesOf(key, rows.apply(catalog.rowKey(database, key)),
-                        blocks);
+                bytes += PrefixSizes.bytesOf(key, rows.get(catalog.rowKey(database, key)),
+                        blocksIn(rows));
         }
         return bytes;
     }
@@ -100,6 +96,7 @@ public final class QuotaMeter {
         boolean counts = !catalog.isTemporary(database, key);
         for (; index >= 0; index = quotas.parent(index)) {
             growth.add(quotas.prefix(index), catalog.space(database), bytes);
+            if (!counts) temporaryGrowth.add(quotas.prefix(index), catalog.space(database), bytes);
             var limit = ofWrite == null ? null : quotas.limitOf(quotas.prefix(index), database);
             if (ofWrite != null && limit != null && counts) ofWrite.merge(limit, bytes, Long::sum);
         }
