@@ -89,7 +89,8 @@ if ($role == 'cache') {
 echo "ready\n";
 if ($role == 'work') {
     $worker = new Worker($queues->getQueueManager(), new Dispatcher($app), new Reporter, fn () => false);
-    exit($worker->daemon('default', 'jobs', new WorkerOptions(sleep: 0.2, maxTries: 3)));
+    // Above 128 MB a worker exits for its supervisor to restart it, and a large backlog takes more.
+    exit($worker->daemon('default', 'jobs', new WorkerOptions(memory: 1024, sleep: 0.2, maxTries: 3)));
 }
 while (($id = rtrim(fgets(STDIN))) !== '') {
     try {
