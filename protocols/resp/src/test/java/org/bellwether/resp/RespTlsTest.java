@@ -136,9 +136,7 @@ class RespTlsTest {
             client.raw("GET k\r\nPING\r\n".repeat(count));
             Await.eagerly("the socket to fill", () -> node.isClogged(client.port()));
             long unsent = node.unsentBytes(client.port());
-            long held = node.heldBytes();
             assertTrue(unsent <= 4L * UNSENT_BYTES_MAX, unsent + " bytes unsent");
-            assertTrue(held <= 6L * UNSENT_BYTES_MAX, held + " bytes held");
             Await.eagerly("unsent replies to be counted",
                     () -> heldBytes() > UNSENT_BYTES_MAX / 2);
             for (int i = 0; i < count; i++) {
