@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.concurrent.Ticker;
 import java.net.InetAddress;
@@ -14,8 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClientDescriptorsTest {
-    private static final class Idle implements ClientConnection {
-        private final Channel channel;
+    private static final class Idle extends IdleConnection {
         private final boolean hasLoggedIn;
 
         Idle() {
@@ -23,38 +21,18 @@ class ClientDescriptorsTest {
         }
 
         Idle(String from, boolean hasLoggedIn) {
-            this.hasLoggedIn = hasLoggedIn;
-            this.channel = new EmbeddedChannel() {
+            super(new EmbeddedChannel() {
                 @Override
                 protected SocketAddress remoteAddress0() {
                     return new InetSocketAddress(InetAddress.ofLiteral(from), 1);
                 }
-            };
-        }
-
-        @Override
-        public Channel channel() {
-            return channel;
-        }
-
-        @Override
-        public String user() {
-            return "";
+            });
+            this.hasLoggedIn = hasLoggedIn;
         }
 
         @Override
         public boolean hasLoggedIn() {
             return hasLoggedIn;
-        }
-
-        @Override
-        public long recount() {
-            return 0;
-        }
-
-        @Override
-        public void evict(long held) {
-            throw new AssertionError("it holds nothing");
         }
     }
 

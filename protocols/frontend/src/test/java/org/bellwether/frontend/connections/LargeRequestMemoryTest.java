@@ -28,8 +28,7 @@ class LargeRequestMemoryTest {
     private final ClientMemory memory = new ClientMemory(2_000, List.of(), Ticker.systemTicker());
     private final List<String> granted = new ArrayList<>();
 
-    private final class Connection implements ClientConnection {
-        final Channel channel;
+    private final class Connection extends IdleConnection {
         final ClientQuota quota = new ClientQuota(memory, Long.MAX_VALUE);
 
         Connection() {
@@ -37,7 +36,7 @@ class LargeRequestMemoryTest {
         }
 
         Connection(Channel channel) {
-            this.channel = channel;
+            super(channel);
         }
 
         LargeRequest newRequest() {
@@ -46,26 +45,6 @@ class LargeRequestMemoryTest {
 
         boolean reserve(String name, long bytes) {
             return newRequest().reserve(bytes, () -> granted.add(name));
-        }
-
-        @Override
-        public Channel channel() {
-            return channel;
-        }
-
-        @Override
-        public String user() {
-            return "";
-        }
-
-        @Override
-        public boolean hasLoggedIn() {
-            return true;
-        }
-
-        @Override
-        public long recount() {
-            return 0;
         }
 
         @Override
