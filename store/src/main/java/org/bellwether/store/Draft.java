@@ -94,7 +94,7 @@ public interface Draft {
 
     /// Lists keys, with the script's own changes.
     ///
-    /// @param goesOn see [KeyPages#read]
+    /// @param goesOn see [KeyPageSource#read]
     /// @return null if this draft cannot do that
     default Result.@Nullable TypedPage scan(Read.ScanDatabase scan, LongPredicate goesOn) {
         return null;

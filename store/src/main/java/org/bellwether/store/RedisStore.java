@@ -33,7 +33,7 @@ public interface RedisStore extends KeyValueStore {
     /// up to a minute old, because newer ones would have to be sorted first.
     ///
     /// @param task called on a background thread
-    void sampleKeys(Function<KeyPages, Result> task, Duration timeout,
+    void sampleKeys(Function<KeyPageSource, Result> task, Duration timeout,
             Consumer<? super Outcome> reply);
 
     /// Returns the scripts in the cluster's membership, as far as this node has applied them.

@@ -42,7 +42,7 @@ import org.bellwether.store.Backup;
 import org.bellwether.store.ClusterEvent;
 import org.bellwether.store.Comparison;
 import org.bellwether.store.HistoryState;
-import org.bellwether.store.KeyPages;
+import org.bellwether.store.KeyPageSource;
 import org.bellwether.store.KeyStatistics;
 import org.bellwether.store.Listing;
 import org.bellwether.store.Messages;
@@ -302,7 +302,7 @@ public final class NodeStore implements RedisStore, Messages, ChangeFeed {
     }
 
     @Override
-    public void sampleKeys(Function<KeyPages, Result> task, Duration timeout,
+    public void sampleKeys(Function<KeyPageSource, Result> task, Duration timeout,
             Consumer<? super Outcome> reply) {
         awaitCaughtUp(Consistency.LOCAL, timeout, PatientCaller.like(reply, outcome -> {
             if (outcome instanceof Outcome.Applied)

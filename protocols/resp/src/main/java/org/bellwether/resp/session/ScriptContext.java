@@ -27,7 +27,7 @@ public interface ScriptContext extends CommandContext {
         return scan(scan, _ -> true);
     }
 
-    /// @param goesOn see [org.bellwether.store.KeyPages#read]
+    /// @param goesOn see [org.bellwether.store.KeyPageSource#read]
     Result.TypedPage scan(Read.Scan scan, LongPredicate goesOn);
 
     /// Returns the number of keys, with the script's own writes. It checks no permissions.

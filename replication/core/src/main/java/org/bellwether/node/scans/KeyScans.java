@@ -22,7 +22,7 @@ import org.bellwether.node.background.TableReader;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.node.requests.TimeoutCheck;
-import org.bellwether.store.KeyPages;
+import org.bellwether.store.KeyPageSource;
 import org.jspecify.annotations.Nullable;
 
 /// Reads pages of keys, in order, in the background. Each page comes from a new view: its scan may
@@ -96,7 +96,7 @@ public final class KeyScans implements TableReader {
     }
 
     /// See [org.bellwether.store.RedisStore#sampleKeys].
-    public void sample(Function<KeyPages, Result> task, Duration timeout,
+    public void sample(Function<KeyPageSource, Result> task, Duration timeout,
             Consumer<? super Outcome> reply) {
         add(new QueuedScan(this::recentView, view -> task.apply(view::page), _ -> {},
                 new PendingRead(new Read.Scan(null, 1), loop.nanoTime() + timeout.toNanos(),

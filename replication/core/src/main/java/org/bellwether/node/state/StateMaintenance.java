@@ -55,7 +55,7 @@ import org.bellwether.storage.SnapshotStorage;
 import org.bellwether.store.Backup;
 import org.bellwether.store.ClusterEvent.Kind;
 import org.bellwether.store.Comparison;
-import org.bellwether.store.KeyPages;
+import org.bellwether.store.KeyPageSource;
 import org.bellwether.store.KeyStatistics;
 import org.bellwether.store.Listing;
 import org.bellwether.store.NodeLimits;
@@ -367,7 +367,7 @@ public final class StateMaintenance {
             scans.read((Read.Scan) scan, read);
     }
 
-    public void sampleKeys(Function<KeyPages, Result> task, Duration timeout,
+    public void sampleKeys(Function<KeyPageSource, Result> task, Duration timeout,
             Consumer<? super Outcome> reply) {
         scans.sample(task, timeout, reply);
     }

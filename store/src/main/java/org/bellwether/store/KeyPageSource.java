@@ -6,7 +6,7 @@ import org.bellwether.api.Result;
 
 /// Lists keys of all types, in any database, as of one moment. It may block.
 @FunctionalInterface
-public interface KeyPages {
+public interface KeyPageSource {
     /// @param goesOn gets the stored bytes of each key that is listed, and may end the page there
     Result.TypedPage read(Read.ScanDatabase scan, LongPredicate goesOn);
 }
