@@ -2,6 +2,7 @@ package org.bellwether.api;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -35,11 +36,20 @@ public interface KeyValueClient {
     /// @return the outcome
     CompletableFuture<Outcome> read(Read read, Consistency consistency, Duration timeout);
 
-    /// Returns a client of the same store whose short forms use other settings. By default, they use
-    /// [Consistency#LINEARIZABLE] and a timeout of 5 s.
+    /// Returns the consistency with which the short forms read; by default [Consistency#LINEARIZABLE].
+    default Consistency consistency() {
+        return Consistency.LINEARIZABLE;
+    }
+
+    /// Returns the timeout for each request of a short form; by default 5 s.
+    default Duration timeout() {
+        return Duration.ofSeconds(5);
+    }
+
+    /// Returns a client of the same store with another [#consistency] and [#timeout].
     ///
     /// @param consistency for reads
-    /// @param timeout     for each call of a short form
+    /// @param timeout     for each request of a short form
     /// @return the new client; this one stays as it is
     default KeyValueClient with(Consistency consistency, Duration timeout) {
         return new ConfiguredClient(this, consistency, timeout);
@@ -49,39 +59,44 @@ public interface KeyValueClient {
     ///
     /// @return the value and its revisions; empty if the key is absent
     default CompletableFuture<Optional<Versioned>> get(Bytes key) {
-        return ConfiguredClient.withDefaults(this).get(key);
+        return map(read(new Read.Get(key), consistency(), timeout()),
+                applied -> applied.result() instanceof Result.Found(var value)
+                        ? Optional.of(value)
+                        : Optional.empty());
     }
 
     /// Sets the value of a key. The key does not expire, even if it had an expiry time.
     ///
     /// @return the key's new revision
     default CompletableFuture<Revision> put(Bytes key, Bytes value) {
-        return ConfiguredClient.withDefaults(this).put(key, value);
+        return map(write(new Command.Put(key, value)), Outcome.Applied::at);
     }
 
     /// Deletes a key.
     ///
     /// @return whether the key existed
     default CompletableFuture<Boolean> delete(Bytes key) {
-        return ConfiguredClient.withDefaults(this).delete(key);
+        return map(write(new Command.Delete(key)),
+                applied -> ((Result.Deleted) applied.result()).existed());
     }
 
     /// Adds to a number that is stored as decimal digits. An absent key counts as 0.
     ///
     /// @return the sum
     default CompletableFuture<Long> add(Bytes key, long number) {
-        return ConfiguredClient.withDefaults(this).add(key, number);
+        return map(write(new Command.Edit(key, new Amendment.Add(number))),
+                applied -> ((Result.Amount) applied.result()).value());
     }
 
     /// Computes a new value from the current one, and writes it if the key has not changed in the meantime. Otherwise it
-    /// tries again with the new current value, until the timeout. The key keeps its expiry time.
+    /// tries again with the new current value, unless the timeout has passed. The key keeps its expiry time.
     ///
     /// @param change called with the current value, or with an empty `Optional` if the key is absent; possibly several
     ///               times, on a thread that runs callbacks. If it throws, nothing is written
     /// @return the key's new revision
     default CompletableFuture<Revision> update(Bytes key,
             Function<Optional<Versioned>, Bytes> change) {
-        return ConfiguredClient.withDefaults(this).update(key, change);
+        return new ValueUpdate(this, key, change).start();
     }
 
     /// Passes each later change of a range to a listener, on a thread of the watch.
@@ -90,26 +105,32 @@ public interface KeyValueClient {
     /// @return the watch, once it has begun
     default CompletableFuture<KeyWatch> watch(KeyRange range, @Nullable HistoryPosition after,
             Consumer<? super WatchEvent> listener) {
-        return ConfiguredClient.withDefaults(this).watch(range, after, listener);
+        Objects.requireNonNull(listener, "listener");
+        return map(read(new ChangesRead(range, null), consistency(), timeout()),
+                now -> KeyWatch.start(new KeyWatch.OfRange(this, range, listener),
+                        after == null ? ((Result.Changes) now.result()).through() : after));
     }
 
     /// Creates a [Feed] with the default size limit; [FeedEdit.Create] takes another one.
     ///
     /// @return false if the feed exists already with the same prefixes; it then stays as it is
     default CompletableFuture<Boolean> createFeed(String name, List<Bytes> prefixes) {
-        return ConfiguredClient.withDefaults(this).createFeed(name, prefixes);
+        return map(write(new FeedEdit.Create(name, prefixes)),
+                applied -> ((Result.Written) applied.result()).created());
     }
 
     /// Deletes a feed with its backlog.
     ///
     /// @return whether it existed
     default CompletableFuture<Boolean> deleteFeed(String name) {
-        return ConfiguredClient.withDefaults(this).deleteFeed(name);
+        return map(write(new FeedEdit.Delete(name)),
+                applied -> ((Result.Deleted) applied.result()).existed());
     }
 
     /// Returns the state of all feeds, in the order of their names.
     default CompletableFuture<List<Feed>> feeds() {
-        return ConfiguredClient.withDefaults(this).feeds();
+        return map(read(new FeedRead.Describe(null), consistency(), timeout()),
+                applied -> ((Result.Feeds) applied.result()).feeds());
     }
 
     /// Passes the changes of a feed to a listener, on a thread of the watch. It begins after the last
@@ -117,7 +138,11 @@ public interface KeyValueClient {
     ///
     /// @return the watch, once it has begun
     default CompletableFuture<KeyWatch> consume(String name, FeedListener listener) {
-        return ConfiguredClient.withDefaults(this).consume(name, listener);
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(listener, "listener");
+        return map(read(new FeedRead.Describe(name), consistency(), timeout()),
+                applied -> KeyWatch.start(new FeedConsumer(this, name, listener),
+                        ((Result.Feeds) applied.result()).feeds().getFirst().position()));
     }
 
     /// Waits until this process holds a lock. To cancel the future ends the wait.
@@ -139,5 +164,27 @@ public interface KeyValueClient {
     /// Returns the cluster's security settings, which a new node needs. They contain secrets.
     default CompletableFuture<SecurityRecord> security() {
         return CompletableFuture.completedFuture(SecurityRecord.NONE);
+    }
+
+    private CompletableFuture<Outcome> write(Command command) {
+        return write(command, Ack.QUORUM, timeout());
+    }
+
+    /// Unlike `thenApply`, this does not wrap the exception in another one.
+    private static <T> CompletableFuture<T> map(CompletableFuture<Outcome> reply,
+            Function<Outcome.Applied, T> value) {
+        var future = new CompletableFuture<T>();
+        var _ = reply.whenComplete((outcome, failure) -> {
+            if (failure != null) {
+                future.completeExceptionally(failure);
+            } else {
+                try {
+                    future.complete(value.apply(outcome.orThrow()));
+                } catch (RuntimeException notApplied) {
+                    future.completeExceptionally(notApplied);
+                }
+            }
+        });
+        return future;
     }
 }
