@@ -20,6 +20,7 @@
     <module>api</module>
     <module>state/lua</module>
     <module>state/fields</module>
+    <module>client</module>
     <module>state/jobs</module>
     <module>contract</module>
     <module>state/storage</module>
@@ -253,6 +254,11 @@
       <dependency>
         <groupId>org.bellwether</groupId>
         <artifactId>bellwether-fields</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

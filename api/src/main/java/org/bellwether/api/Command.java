@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Command extends StoreRequest
         permits Command.Plain, Command.Transaction, Command.Program, Command.Change, Upload,
         ScriptEdit, SettingsEdit, NoteEdit, Txn, LeaseEdit, Once, KeepHistory, Adopt, Sequence,
-        FeedEdit, ExpectWatch {
+        FeedEdit, ExpectWatch, NumberedWrite {
     /// Whether this command is applied no matter what is stored, and returns no stored value.
     default boolean isUnconditional() {
         return false;

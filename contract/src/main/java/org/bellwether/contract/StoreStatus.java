@@ -22,6 +22,10 @@ public interface StoreStatus {
     /// [Versioned#expires] refers to it. Applied entries may be slightly behind it.
     long clusterMillis();
 
+    /// Returns the cluster's clock for durations, as this node estimates it. It counts the time that
+    /// passes, and follows no wall clock.
+    long elapsedMillis();
+
     /// Returns for how long this node has seen no progress of a quorum; see [PatientCaller].
     long stalledNanos();
 

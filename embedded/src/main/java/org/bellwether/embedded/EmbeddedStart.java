@@ -15,7 +15,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
 import org.bellwether.api.Result;
 import org.bellwether.api.SecurityRecord;
-import org.bellwether.frontend.tls.ClientTls;
+import org.bellwether.client.connection.ClientTls;
 import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;

@@ -10,11 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLHandshakeException;
 import org.bellwether.api.Address;
-import org.bellwether.frontend.client.NodeHttp;
-import org.bellwether.frontend.tls.ClientTls;
+import org.bellwether.client.connection.ClientTls;
+import org.bellwether.client.connection.NodeHttp;
 import org.bellwether.server.start.NodeCalls;
 import org.bellwether.server.start.NodeCalls.Unanswered;
 import org.jspecify.annotations.Nullable;
+
 /// Sends the requests of a starting node to nodes in other processes.
 final class HttpCalls implements NodeCalls, AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -39,8 +40,7 @@ final class HttpCalls implements NodeCalls, AutoCloseable {
                     .method(method, BodyPublishers.noBody());
             if (authorization != null) request.header("Authorization", authorization);
             var response = http.send(request.build(), BodyHandlers.ofByteArray(), ANSWER_MAX);
-            if (response.statusCode() == 400
-                    && new String(response.body(), UTF_8).contains("takes TLS only")) {
+            if (NodeHttp.needsTls(response.statusCode(), new String(response.body(), UTF_8))) {
                 throw new Unanswered(Unanswered.Kind.FOREIGN, "the cluster is secure: set the token"
                         + " of `bell invite` with NodeConfig.token", null);
             }

@@ -86,6 +86,11 @@ record WaitingStore(Member self, Limits limits, String reason) implements KeyVal
     }
 
     @Override
+    public long elapsedMillis() {
+        return 0;
+    }
+
+    @Override
     public long clusterMillis() {
         return System.currentTimeMillis();
     }

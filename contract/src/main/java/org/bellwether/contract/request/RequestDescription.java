@@ -11,6 +11,7 @@ import org.bellwether.api.KeepHistory;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.NumberedWrite;
 import org.bellwether.api.Once;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
@@ -63,6 +64,9 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
                     add(database, step, parts);
             }
             case Once(var _, var command) -> add(database, command, parts);
+            case NumberedWrite(var _, var _, var _, var command) -> {
+                if (command != null) add(database, command, parts);
+            }
             case Txn _, LeaseEdit _, KeepHistory _, Adopt _, FeedEdit _, ExpectWatch _ ->
                 parts.accept(new RequestPart(database, request));
             case Upload.Finish finish -> parts.accept(new RequestPart(finish.database(), finish));
@@ -76,6 +80,8 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
     /// condition counts only in a transaction; otherwise clients do not get it. Most calls and
     /// scripts return a number, and the leader limits their outputs of one turn together.
     public static long returnedValuesMax(StoreRequest request) {
+        if (request instanceof NumberedWrite numbered)
+            return numbered.command() == null ? 0 : returnedValuesMax(numbered.command());
         if (request instanceof Once once) return returnedValuesMax(once.command());
         if (request instanceof Command.InDatabase it) return returnedValuesMax(it.command());
         long values = 0;
@@ -98,6 +104,7 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
         if (command instanceof Command.Single) return 1;
         return switch (command) {
             case Command.InDatabase it -> partCount(it.command());
+            case NumberedWrite it -> it.command() == null ? 1 : partCount(it.command());
             case Command.Batch batch -> batch.commands().size();
             case Sequence sequence -> sequence.steps().size();
             case Command.DefinedCall call -> call.storeCall().arguments().size();

@@ -16,6 +16,7 @@ import org.bellwether.api.KeyRange;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.NumberedWrite;
 import org.bellwether.api.Once;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
@@ -78,7 +79,7 @@ public record RequestPart(int database, StoreRequest request) {
                 KeyUse.NONE;
             case Txn _, LeaseEdit _, KeepHistory _, Adopt _, RangeRead _, ChangesRead _, TxnRead _, FeedEdit _, FeedRead _, ExpectWatch _ ->
                 KeyUse.NONE;
-            case Command.Batch _, Command.Transaction _, Command.InDatabase _, Read.InDatabase _, Once _, Sequence _ ->
+            case Command.Batch _, Command.Transaction _, Command.InDatabase _, Read.InDatabase _, Once _, NumberedWrite _, Sequence _ ->
                 throw new IllegalStateException("a part contains other requests");
         };
     }

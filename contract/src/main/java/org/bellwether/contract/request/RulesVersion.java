@@ -4,6 +4,7 @@ import java.util.Map;
 import org.bellwether.api.Command;
 import org.bellwether.api.ExpectWatch;
 import org.bellwether.api.FeedEdit;
+import org.bellwether.api.NumberedWrite;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
@@ -64,12 +65,16 @@ public final class RulesVersion {
                 : stored.with(new SettingsEdit(Map.of(Setting.REDELIVER_AUTO, "no")));
     }
 
-    /// Returns null unless a command of feeds or listings needs a later version.
+    /// Returns null unless the command needs a later version.
     public static @Nullable Refusal refusalOf(Command command, int version) {
-        return version < V11 && (command instanceof FeedEdit || command instanceof ExpectWatch)
-                ? new Refusal.Conflict("feeds need cluster version " + V11
-                        + "; upgrade all nodes, and then run `bell upgrade`")
-                : null;
+        if (version >= V11) return null;
+        var needing = command instanceof FeedEdit || command instanceof ExpectWatch
+                ? "feeds"
+                : command instanceof NumberedWrite ? "writes of the Java client" : null;
+        return needing == null
+                ? null
+                : new Refusal.Conflict(needing + " need cluster version " + V11
+                        + "; upgrade all nodes, and then run `bell upgrade`");
     }
 
     /// Whether backups without encryption have the keys of the CAs. Releases before version 10

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.fields.RemoteRequest;
 import org.bellwether.frontend.connections.LargeRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ final class BodyBuffer {
         if (more == 0) return;
         if (length + more > bytes.length) {
             long known = HttpUtil.getContentLength(head,
-                    length + more > shortBytesMax ? Limits.STRING_BYTES_MAX : 0L);
+                    length + more > shortBytesMax ? RemoteRequest.BYTES_MAX : 0L);
             largeBytes = known > shortBytesMax ? (int) known : 0;
             // Copying many megabytes would take too long.
             int capacity = length + more > shortBytesMax && HttpUtil.isContentLengthSet(head)

@@ -19,9 +19,11 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
+import org.bellwether.fields.RemoteRequest;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
+import org.bellwether.http.remote.RemoteRoute;
 import org.bellwether.http.routes.KeyValueRoutes;
 import org.bellwether.http.routes.TxnRoutes;
 import org.jspecify.annotations.Nullable;
@@ -144,14 +146,14 @@ final class Framing {
         return '0' <= c && c <= '9';
     }
 
-    /// Returns an error if the body is too large, else null. Only the value of a key and a transaction can be long.
+    /// Returns an error if the body is too large, else null. Only a value, a transaction and a
+    /// call of the Java client can be long.
     static @Nullable Reply refusalOfBody(HttpRequest request, long bodyBytes, Limits limits) {
         if (bodyBytes <= limits.valueBytesMax()) return null;
-        int bytesMax = isPutOfValue(request)
-                ? Limits.STRING_BYTES_MAX
-                : TxnRoutes.isItsPath(request.uri())
-                        ? TxnRoutes.BODY_BYTES_MAX
-                        : limits.valueBytesMax();
+        int bytesMax = limits.valueBytesMax();
+        if (isPutOfValue(request)) bytesMax = Limits.STRING_BYTES_MAX;
+        if (TxnRoutes.isItsPath(request.uri())) bytesMax = TxnRoutes.BODY_BYTES_MAX;
+        if (RemoteRoute.isItsPath(request.uri())) bytesMax = RemoteRequest.BYTES_MAX;
         return bodyBytes <= bytesMax
                 ? null
                 : ProblemResponse.overLimit(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,

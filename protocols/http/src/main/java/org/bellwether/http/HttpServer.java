@@ -50,6 +50,7 @@ import org.bellwether.http.exchange.Reply;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
 import org.bellwether.http.exchange.Target;
+import org.bellwether.http.remote.RemoteRoute;
 import org.bellwether.http.routes.BackupRoutes;
 import org.bellwether.http.routes.ClusterFounder;
 import org.bellwether.http.routes.ClusterRoutes;
@@ -180,6 +181,7 @@ public final class HttpServer implements FrontEnd {
         this.clusterRoutes = new ClusterRoutes(store, security);
         clusterRoutes.addTo(routes, reports);
         new RoleRoutes(store, clusterRoutes::notReady).addTo(routes);
+        new RemoteRoute(store, port, clusterRoutes::notReady).addTo(routes);
         new MembershipRoutes(store).addTo(routes);
         new JoinRoute(store, security.cluster()).addTo(routes);
         new SecurityRoutes(store, security).addTo(routes);

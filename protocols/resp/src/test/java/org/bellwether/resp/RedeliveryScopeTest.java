@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
 import org.bellwether.contract.ClusterEvent;
-import org.bellwether.machine.CommandCodec;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.machine.call.PopRelease;
 import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;

@@ -13,9 +13,10 @@ import java.io.PrintStream;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import org.bellwether.client.connection.AuthorityTrust;
+import org.bellwether.client.connection.ClientTls;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.tls.Certificates;
-import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.config.RespConfig.Waiver;
@@ -68,7 +69,7 @@ class RespTlsTest {
     }
 
     private RespClient encrypt(Socket plain) throws IOException {
-        return encrypt(plain, Certificates.fingerprint(REQUIRED.authority().certificate()));
+        return encrypt(plain, AuthorityTrust.fingerprint(REQUIRED.authority().certificate()));
     }
 
     private RespClient logIn(Socket plain) throws IOException {

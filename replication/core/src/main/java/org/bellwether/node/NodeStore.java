@@ -418,6 +418,11 @@ public final class NodeStore implements RedisStore, Messages, ChangeFeed {
     }
 
     @Override
+    public long elapsedMillis() {
+        return context.now().elapsedMillis();
+    }
+
+    @Override
     public long clusterMillis() {
         return views.clusterMillis();
     }

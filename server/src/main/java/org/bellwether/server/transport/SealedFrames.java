@@ -2,8 +2,8 @@ package org.bellwether.server.transport;
 
 import java.nio.ByteBuffer;
 import org.bellwether.api.Bytes;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.frontend.tls.SealingKey;
-import org.bellwether.machine.CommandCodec;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Message;

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Command;
-import org.bellwether.machine.CommandCodec;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.transport.BadFrameException;
 import org.bellwether.transport.PeerCodec;

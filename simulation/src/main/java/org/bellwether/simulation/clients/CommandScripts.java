@@ -13,7 +13,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.contract.Draft;
 import org.bellwether.contract.ProgramRunner;
-import org.bellwether.machine.CommandCodec;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.redis.RedisCommands;
 
 /// Scripts that do what one command does: they read its key, check the condition themselves, and

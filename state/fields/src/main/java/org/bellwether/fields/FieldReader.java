@@ -125,10 +125,23 @@ public final class FieldReader {
 
     /// Returns a reader for the next bytes, which have a length field.
     public FieldReader part() {
+        return new FieldReader(view());
+    }
+
+    /// Like [#bytes], without a copy.
+    public ByteBuffer view() {
         int length = count(1, "bytes");
-        var part = in.slice(in.position(), length);
+        var view = in.slice(in.position(), length);
         in.position(in.position() + length);
-        return new FieldReader(part);
+        return view;
+    }
+
+    /// Reads one byte, and returns the choice at that position.
+    public <T> T oneOf(List<T> choices) {
+        int code = u8();
+        if (code >= choices.size())
+            throw new IllegalArgumentException("no choice has code " + code);
+        return choices.get(code);
     }
 
     public String text() {

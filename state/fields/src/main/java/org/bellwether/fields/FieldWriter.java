@@ -72,6 +72,12 @@ public final class FieldWriter {
         return bytes(bytes.array());
     }
 
+    /// Writes the length and the remaining bytes of a buffer, and leaves its position.
+    public FieldWriter bytes(ByteBuffer bytes) {
+        i32(bytes.remaining()).reserve(bytes.remaining()).put(bytes.duplicate());
+        return this;
+    }
+
     /// Writes the bytes without a length.
     public FieldWriter raw(byte[] bytes) {
         if (onlyMeasures) {

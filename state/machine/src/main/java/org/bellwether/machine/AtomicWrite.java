@@ -14,6 +14,7 @@ import org.bellwether.api.KeepHistory;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.NumberedWrite;
 import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
@@ -146,10 +147,31 @@ final class AtomicWrite implements Draft {
     Outcome perform(Command command, ProgramRunner runner) {
         var tooNew = RulesVersion.refusalOf(command, keyspace.rulesVersion());
         if (tooNew != null) return new Outcome.Refused(tooNew);
-        boolean hasSteps = command instanceof Command.Transaction
+        execution.setReturnsLargeStrings(command instanceof Command.Transaction
                 || command instanceof Command.Program || command instanceof NoteEdit
-                || command instanceof Once;
-        execution.setReturnsLargeStrings(hasSteps);
+                || command instanceof Once || command instanceof NumberedWrite);
+        return command instanceof NumberedWrite numbered
+                ? performNumbered(numbered, runner)
+                : performWithinLimits(command, runner);
+    }
+
+    /// A write that changes nothing leaves no trace, because it can run again.
+    private Outcome performNumbered(NumberedWrite write, ProgramRunner runner) {
+        var slot = new SlotRow(keyspace, write);
+        var known = slot.knownOutcome();
+        if (known != null) return known;
+        var command = write.command();
+        if (command == null) {
+            execution.keys().apply(slot.remembering(NumberedWrite.NOT_RUN));
+            return NumberedWrite.NOT_RUN;
+        }
+        var outcome = performWithinLimits(command, runner);
+        if (outcome instanceof Outcome.Applied && !isDiscarded && entry.hasChanged())
+            remember(slot.remembering(outcome), command, outcome);
+        return outcome;
+    }
+
+    private Outcome performWithinLimits(Command command, ProgramRunner runner) {
         execution.reportTakesTo(null);
         keyspace.limitChanges(rowsBefore + limits.rowsMax(),
                 rowBytesBefore + limits.rowBytesMax());
@@ -204,7 +226,7 @@ final class AtomicWrite implements Draft {
             case FeedEdit edit -> change(edit, CommandExecutor::editFeed);
             // Only one whose encoding is too large for the loop gets here.
             case Sequence _ -> applied(Result.Performed.NOTHING);
-            case Command.Change _ ->
+            case Command.Change _, NumberedWrite _ ->
                 throw new IllegalArgumentException("not a command on stored data: " + command);
         };
     }
@@ -264,14 +286,17 @@ final class AtomicWrite implements Draft {
         if (stored != null) return FirstOutcome.decode(stored).answerTo(digest);
         var outcome = dispatch(once.command(), runner);
         if (isDiscarded || !FirstOutcome.isKept(once.command(), outcome)) return outcome;
-        boolean copiesValues = FirstOutcome.copiesValues(once.command(), outcome,
-                entry.hasChanged());
-        execution.keys().apply(new Mutation.Remember(once.id(),
-                new FirstOutcome(digest, outcome).encode(),
-                keyspace.now().deadlineIn(Limits.ONCE_KEPT.toMillis())));
-        hasOnlyRemoved &= once.onlyRemoves() && !copiesValues;
-        hasGrown |= !hasOnlyRemoved && outcome.valueBytes() > 0;
+        remember(new Mutation.Remember(once.id(), new FirstOutcome(digest, outcome).encode(),
+                keyspace.now().deadlineIn(Limits.ONCE_KEPT.toMillis())), once.command(), outcome);
         return outcome;
+    }
+
+    /// Stores the outcome of a command, and counts its values as growth.
+    private void remember(Mutation.Remember row, Command command, Outcome outcome) {
+        boolean copiesValues = FirstOutcome.copiesValues(command, outcome, entry.hasChanged());
+        execution.keys().apply(row);
+        hasOnlyRemoved &= command.onlyRemoves() && !copiesValues;
+        hasGrown |= !hasOnlyRemoved && outcome.valueBytes() > 0;
     }
 
     private Outcome performNoted(NoteEdit edit) {

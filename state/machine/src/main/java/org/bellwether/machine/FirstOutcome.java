@@ -8,6 +8,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Versioned;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.OutcomeFields;
@@ -15,8 +16,9 @@ import org.bellwether.storage.View;
 
 /// The outcome of the first attempt of a [Once], as the tables keep it.
 ///
-/// @param digest of the command, to tell a repetition from another command with the same ID
-record FirstOutcome(long digest, Outcome outcome) {
+/// @param mark the digest of the command, to tell a repetition from another command with the same
+///             ID. A [SlotRow] has the number of its write here
+record FirstOutcome(long mark, Outcome outcome) {
     /// An outcome of this size is a count or a status.
     private static final int SHORT_BYTES = 64;
     private static final Outcome OTHER_COMMAND = new Outcome.Refused(
@@ -56,13 +58,17 @@ record FirstOutcome(long digest, Outcome outcome) {
         return new FirstOutcome(in.i64(), OutcomeFields.read(in));
     }
 
+    static long markOf(Bytes row) {
+        return new FieldReader(row.array()).i64();
+    }
+
     Bytes encode() {
-        var out = new FieldWriter(64).i64(digest);
+        var out = new FieldWriter(64).i64(mark);
         OutcomeFields.write(out, outcome);
         return Bytes.wrap(out.toBytes());
     }
 
     Outcome answerTo(long otherDigest) {
-        return digest == otherDigest ? outcome : OTHER_COMMAND;
+        return mark == otherDigest ? outcome : OTHER_COMMAND;
     }
 }

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.machine.call.CallTable;

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.LazyList;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.machine.call.NoCalls;
 import org.junit.jupiter.api.Test;

@@ -34,6 +34,7 @@ import org.bellwether.api.StoreCall;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Upload;
 import org.bellwether.api.Watch;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.storage.Stamp;

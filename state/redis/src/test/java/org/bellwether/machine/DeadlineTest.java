@@ -16,6 +16,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.contract.request.RulesVersion;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;

@@ -18,6 +18,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.contract.NodeLimits;
 import org.bellwether.contract.request.RulesVersion;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.redis.Calls;

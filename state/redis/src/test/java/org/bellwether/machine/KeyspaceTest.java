@@ -20,6 +20,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.contract.NodeLimits;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.redis.Calls;
 import org.bellwether.storage.MemoryStorage;

@@ -21,6 +21,7 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.contract.Draft;
 import org.bellwether.contract.KeySelection;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.fields.PopId;
 import org.bellwether.jobs.JobLibraries;
 import org.bellwether.machine.call.KeepingPop;

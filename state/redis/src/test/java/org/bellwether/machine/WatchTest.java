@@ -20,6 +20,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Watch;
 import org.bellwether.contract.request.RulesVersion;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.redis.RedisCommands;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -64,6 +64,7 @@ class ArchitectureTest {
             layer("lua"),
             layer("disk").libraries(SLF4J),
             layer("basics").of("fields", "jobs", "contract..", "memory", "text"),
+            layer("client").libraries(JAVAX),
             layer("raft"),
             layer("log").uses("disk", "raft").libraries(SLF4J),
             layer("storage").of("storage").uses("disk"),
@@ -81,12 +82,14 @@ class ArchitectureTest {
             layer("backups").of("transfer.exporting", "transfer.backups..")
                     .uses("disk", "raft", "log", "storage", "machine", "redis", "node", "importing")
                     .libraries(JAVAX, SLF4J, "software.amazon.awssdk.."),
-            layer("frontend").uses("disk", "redis").libraries(JAVAX, MANAGEMENT, "jdk.net", SLF4J,
+            layer("frontend").uses("client", "disk", "redis").libraries(JAVAX, MANAGEMENT,
+                    "jdk.net", SLF4J,
                     NETTY, "com.google.gson..", "org.bouncycastle.."),
-            layer("http").uses("redis", "importing", "backups", "frontend").libraries(NETTY),
+            layer("http").uses("client", "redis", "importing", "backups", "frontend")
+                    .libraries(NETTY),
             layer("resp").uses("lua", "redis", "importing", "backups", "frontend").libraries(SLF4J,
                     NETTY),
-            layer("etcd").uses("importing", "frontend").libraries(JAVAX, SLF4J, NETTY,
+            layer("etcd").uses("client", "importing", "frontend").libraries(JAVAX, SLF4J, NETTY,
                     "com.google.protobuf.."),
             layer("server")
                     .uses("disk", "raft", "log", "storage", "rocksdb", "machine", "redis",
@@ -94,12 +97,13 @@ class ArchitectureTest {
                             "http", "resp")
                     .libraries(JAVAX, MANAGEMENT, "jdk.jfr..", SLF4J, NETTY, "io.micrometer..",
                             "io.prometheus..", "com.fasterxml.uuid.."),
-            layer("embedded").uses("frontend", "server").libraries(JAVAX),
+            layer("embedded").uses("client", "frontend", "server").libraries(JAVAX),
             layer("simulation").uses("disk", "raft", "log", "storage", "machine", "redis",
                     "transport", "node", "queues", "frontend", "resp")
                     .libraries(NETTY, "picocli.."),
             layer("program").of("daemon..", "standin", "cli..")
-                    .uses("disk", "raft", "storage", "redis", "node", "importing", "backups",
+                    .uses("client", "disk", "raft", "storage", "redis", "node", "importing",
+                            "backups",
                             "frontend", "http", "resp", "etcd", "server")
                     .libraries(JAVAX, "com.sun.net.httpserver", SLF4J, "picocli..",
                             "ch.qos.logback.."));

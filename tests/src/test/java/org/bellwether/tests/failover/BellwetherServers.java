@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
-import org.bellwether.frontend.tls.ClientTls;
+import org.bellwether.client.connection.ClientTls;
 import org.bellwether.server.config.StartException;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;

@@ -206,6 +206,11 @@ public final class SampleStore implements KeyValueStore {
     }
 
     @Override
+    public long elapsedMillis() {
+        return 0;
+    }
+
+    @Override
     public long clusterMillis() {
         return 0;
     }

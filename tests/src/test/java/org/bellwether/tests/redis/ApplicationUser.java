@@ -6,7 +6,7 @@ import io.lettuce.core.RedisURI;
 import java.io.IOException;
 import java.net.Socket;
 import org.bellwether.api.Address;
-import org.bellwether.frontend.tls.ClientTls;
+import org.bellwether.client.connection.ClientTls;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.PlainClient;
 import org.bellwether.tests.harness.TestCluster;

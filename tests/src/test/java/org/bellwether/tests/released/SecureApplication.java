@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.bellwether.api.Address;
-import org.bellwether.frontend.tls.ClientTls;
+import org.bellwether.client.connection.ClientTls;
 import org.bellwether.testing.Await;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.bellwether.api.Address;
+import org.bellwether.client.connection.NodeHttp;
 import org.bellwether.daemon.client.ClusterStatus;
-import org.bellwether.daemon.client.NodeClient;
 import org.bellwether.daemon.client.NodeClient.Answer;
 import org.bellwether.daemon.client.NodeClient.Call;
 import org.bellwether.daemon.client.NodeJson;
@@ -96,7 +96,7 @@ public final class DebugCommand implements Runnable {
         var addresses = new TreeMap<String, Address>();
         status.members().forEach(row -> addresses.put(row.name(), Address.parse(row.http())));
         // Behind a forwarded port, only the address that the user gave reaches this node.
-        addresses.put(contact.header(NodeClient.NODE), contact.node());
+        addresses.put(contact.header(NodeHttp.NODE_HEADER), contact.node());
 
         var redactor = new Redactor();
         var window = Duration.ofSeconds(seconds);

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.bellwether.cli.monitoring.MetricsText;
+import org.bellwether.client.connection.NodeHttp;
 import org.bellwether.daemon.client.NodeClient;
 import org.bellwether.daemon.client.NodeClient.Answer;
 import org.bellwether.daemon.client.NodeClient.Call;
@@ -90,7 +91,7 @@ final class NodeCapture {
     private void addStatus(String clusterId) {
         var answer = get(JsonReport.STATUS.route());
         if (!NodeJson.text(NodeJson.object(answer), "cluster_id").equals(clusterId)
-                || !answer.header(NodeClient.NODE).equals(name))
+                || !answer.header(NodeHttp.NODE_HEADER).equals(name))
             throw new Failure(Exit.UNAVAILABLE, "another node answers at " + answer.node());
         add(JsonReport.STATUS, answer);
         // A replica would only ask the leader.

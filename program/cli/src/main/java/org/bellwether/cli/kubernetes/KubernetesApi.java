@@ -13,13 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.bellwether.client.connection.HttpClients;
 import org.bellwether.daemon.client.NodeClient;
 import org.bellwether.daemon.client.NodeJson;
 import org.bellwether.daemon.login.LoginOptions;
 import org.bellwether.daemon.terminal.Exit;
 import org.bellwether.daemon.terminal.Failure;
 import org.bellwether.daemon.terminal.FailureReason;
-import org.bellwether.frontend.client.HttpClients;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes one kind of object in this pod's namespace, as the pod's service account. Each

@@ -1,5 +1,6 @@
 package org.bellwether.cli.membership;
 
+import org.bellwether.client.connection.NodeHttp;
 import org.bellwether.daemon.client.ClusterStatus;
 import org.bellwether.daemon.client.ClusterStatus.Row;
 import org.bellwether.daemon.client.MembershipRequests;
@@ -22,7 +23,7 @@ public final class LeaveCommand implements Runnable {
         var client = nodes.only();
         var answer = client.ask(Call.get("/v1/cluster"));
         var status = ClusterStatus.of(answer);
-        String self = answer.header(NodeClient.NODE);
+        String self = answer.header(NodeHttp.NODE_HEADER);
         // The only voter has no successor yet: the cluster promotes one when the voter is removed.
         long voters = status.members().stream().filter(Row::voter).count();
         if (status.leaderName().equals(self) && voters > 1)

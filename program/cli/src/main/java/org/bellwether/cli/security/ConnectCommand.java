@@ -6,9 +6,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.Limits;
+import org.bellwether.client.connection.NodeHttp;
 import org.bellwether.daemon.client.ClusterStatus;
 import org.bellwether.daemon.client.ClusterStatus.Row;
-import org.bellwether.daemon.client.NodeClient;
 import org.bellwether.daemon.client.NodeClient.Call;
 import org.bellwether.daemon.login.NodeOptions;
 import org.bellwether.daemon.terminal.Exit;
@@ -36,7 +36,7 @@ public final class ConnectCommand implements Runnable {
     public void run() {
         var answer = nodes.client().ask(Call.get("/v1/cluster"));
         var status = ClusterStatus.of(answer);
-        if (status.find(answer.header(NodeClient.NODE)) == null)
+        if (status.find(answer.header(NodeHttp.NODE_HEADER)) == null)
             throw new Failure(Exit.UNAVAILABLE, answer.node() + " has not joined its cluster yet");
         var lines = new ClientLines(addresses(status, Row::http).toList(),
                 addresses(status, Row::resp).map(Address::parse).toList(),

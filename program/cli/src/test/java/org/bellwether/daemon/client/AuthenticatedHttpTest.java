@@ -7,9 +7,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.bellwether.api.Address;
+import org.bellwether.client.connection.ClientTls;
 import org.bellwether.daemon.terminal.Exit;
 import org.bellwether.daemon.terminal.Failure;
-import org.bellwether.frontend.tls.ClientTls;
 import org.junit.jupiter.api.Test;
 
 class AuthenticatedHttpTest {

@@ -11,16 +11,14 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
 import org.bellwether.api.Address;
+import org.bellwether.client.connection.NodeHttp;
 import org.bellwether.daemon.terminal.Exit;
 import org.bellwether.daemon.terminal.Failure;
-import org.bellwether.frontend.client.NodeHttp;
 
 /// Sends one request to one node with the [Credentials] of `bell`: it tries their logins in turn,
 /// and falls back to plain HTTP where they allow it.
@@ -92,17 +90,10 @@ final class AuthenticatedHttp {
             if (response.body() instanceof Closeable stream) stream.close();
             acceptedLogin.compareAndSet(login, login + 1);
         } catch (SSLException refused) {
-            if (!isWithoutTls(refused) || !allowsPlaintext(node)) throw refused;
+            if (!NodeHttp.isWithoutTls(refused) || !allowsPlaintext(node)) throw refused;
             open.add(node);
         }
         return send(node, target, request, body);
-    }
-
-    /// Whether the other side has answered the first message of TLS with something else. It has got no request then.
-    static boolean isWithoutTls(IOException failed) {
-        // Java has two messages for this, which depend on how the answer has arrived.
-        return failed instanceof SSLException && String.valueOf(failed.getMessage())
-                .toLowerCase(Locale.ROOT).contains("unrecognized ssl message");
     }
 
     private boolean allowsPlaintext(Address node) {
@@ -111,11 +102,6 @@ final class AuthenticatedHttp {
             case ON_LOOPBACK -> isOnThisMachine(node);
             case ANYWHERE -> true;
         };
-    }
-
-    /// Whether the certificate is not trusted. The other side has got no request then.
-    static boolean isUntrusted(IOException failed) {
-        return failed instanceof SSLHandshakeException;
     }
 
     private static boolean isOnThisMachine(Address node) {

@@ -6,10 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
+import org.bellwether.client.connection.ClientTls;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.JoinToken;
-import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.directory.AccessFiles;
 import org.jspecify.annotations.Nullable;
 

@@ -23,16 +23,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
+import org.bellwether.client.connection.ForeignCertificateException;
+import org.bellwether.client.connection.NodeHttp;
 import org.bellwether.daemon.terminal.Exit;
 import org.bellwether.daemon.terminal.Failure;
-import org.bellwether.frontend.tls.ForeignCertificateException;
 
 /// Sends HTTP requests to the given nodes in turn, until one answers.
 ///
 /// Reads and other repeatable requests may be sent to several nodes. A write is sent to the next node only if the one
 /// before certainly did nothing: the connection was refused, or the node answered 503. Otherwise the outcome is *unknown*.
 ///
-/// Every answer of a node has the header [#NODE]. An answer without it comes from a proxy or another program. Whatever
+/// Every answer of a node has the header [NodeHttp#NODE_HEADER]. An answer without it comes from a proxy or another program. Whatever
 /// its status is, it does not prove that a write was applied.
 public final class NodeClient {
     private static final Duration GRACE = Duration.ofSeconds(2);
@@ -47,11 +48,8 @@ public final class NodeClient {
     /// Asks for values of any size. A node of the previous release is asked again without it, so the
     /// caller must still expect `value_bytes` in place of a value.
     public static final String WHOLE_VALUES = "&whole_values";
-    private static final String NEEDS_TLS = " takes TLS only";
     private static final int NOTHING_HAPPENED = 503;
     private static final int TIMED_OUT = 408;
-    /// The header with the name of the answering node; every answer of a node has it.
-    public static final String NODE = "KV-Node";
     /// Added to the error if a node's certificate is not trusted.
     public static final String CA_ADVICE = "; --ca FILE names the cluster's ca.pem";
 
@@ -128,7 +126,7 @@ public final class NodeClient {
         }
 
         public boolean isOfNode() {
-            return headers.firstValue(NODE).isPresent()
+            return headers.firstValue(NodeHttp.NODE_HEADER).isPresent()
                     || status == 401 && header("WWW-Authenticate").contains("realm=\"bellwether\"");
         }
 
@@ -212,9 +210,9 @@ public final class NodeClient {
                             + reason(broken) + DOUBT);
                 }
                 maybeDone |= !unreached;
-                isUntrusted |= AuthenticatedHttp.isUntrusted(broken);
+                isUntrusted |= NodeHttp.isUntrusted(broken);
                 isOfOtherCluster |= ForeignCertificateException.isCauseOf(broken)
-                        || AuthenticatedHttp.isWithoutTls(broken);
+                        || NodeHttp.isWithoutTls(broken);
                 tried.add(node + " " + reason(broken));
             }
         }
@@ -229,15 +227,15 @@ public final class NodeClient {
     /// Whether the connection failed, so that nothing was sent.
     private static boolean isUnreached(IOException broken) {
         return broken instanceof ConnectException || broken instanceof HttpConnectTimeoutException
-                || AuthenticatedHttp.isUntrusted(broken) || AuthenticatedHttp.isWithoutTls(broken);
+                || NodeHttp.isUntrusted(broken) || NodeHttp.isWithoutTls(broken);
     }
 
     /// Describes why there is no answer. The messages of the HTTP client are about its parser.
     private static String reason(IOException broken) {
-        if (AuthenticatedHttp.isWithoutTls(broken))
+        if (NodeHttp.isWithoutTls(broken))
             return "does not use TLS, so it does not belong to this cluster; nothing was sent."
                     + " For an insecure cluster, use --node http://HOST:PORT without credentials";
-        if (AuthenticatedHttp.isUntrusted(broken))
+        if (NodeHttp.isUntrusted(broken))
             return "cannot prove that it belongs to this cluster: " + broken.getMessage()
                     + CA_ADVICE;
         if (broken instanceof HttpConnectTimeoutException) return "cannot be reached in time";
@@ -264,14 +262,13 @@ public final class NodeClient {
                 : new Failure(Exit.UNKNOWN, "outcome unknown: " + message + DOUBT);
     }
 
-    /// Whether a node of a secure cluster has refused a request without TLS.
     private static boolean needsTls(Answer answer) {
-        return answer.status() == 400 && answer.text().contains(NEEDS_TLS);
+        return NodeHttp.needsTls(answer.status(), answer.text());
     }
 
     private static String describeStranger(Answer answer) {
         return answer.node() + (needsTls(answer)
-                ? NEEDS_TLS + Credentials.ADVICE
+                ? " takes TLS only" + Credentials.ADVICE
                 : " gave HTTP " + answer.status()
                         + ", which is not the answer of a Bellwether node");
     }
@@ -295,7 +292,7 @@ public final class NodeClient {
                 var response = http.send(node, call.target(), request,
                         BodyHandlers.ofInputStream());
                 var body = new StallTimeoutStream(response.body(), streamTimeout);
-                boolean isOfNode = response.headers().firstValue(NODE).isPresent();
+                boolean isOfNode = response.headers().firstValue(NodeHttp.NODE_HEADER).isPresent();
                 if (response.statusCode() == 200 && isOfNode)
                     return new Stream(node, response.headers(), awaitFirstByte(body));
                 try (body) {
@@ -321,8 +318,8 @@ public final class NodeClient {
                 }
             } catch (IOException broken) {
                 // Other streams are opened again and again, and outlive a node that is replaced.
-                if (isListing && (AuthenticatedHttp.isUntrusted(broken)
-                        || AuthenticatedHttp.isWithoutTls(broken)))
+                if (isListing && (NodeHttp.isUntrusted(broken)
+                        || NodeHttp.isWithoutTls(broken)))
                     code = Exit.USAGE;
                 tried.add(node + " " + reason(broken));
             }

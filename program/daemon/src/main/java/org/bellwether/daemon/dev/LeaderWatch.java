@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Address;
+import org.bellwether.client.connection.NodeHttp;
 import org.bellwether.daemon.client.ClusterStatus;
 import org.bellwether.daemon.client.NodeClient.Answer;
 import org.bellwether.daemon.terminal.Failure;
-import org.bellwether.frontend.client.NodeHttp;
 import org.jspecify.annotations.Nullable;
 
 /// Asks several nodes in parallel which node leads.

@@ -2,7 +2,7 @@ package org.bellwether.daemon.serve;
 
 import java.nio.file.Path;
 import java.util.Map;
-import org.bellwether.daemon.client.NodeClient;
+import org.bellwether.client.connection.NodeHttp;
 import org.bellwether.daemon.client.NodeClient.Call;
 import org.bellwether.daemon.client.NodeJson;
 import org.bellwether.daemon.login.NodeOptions;
@@ -51,7 +51,7 @@ public final class InitCommand implements Runnable {
                 : Call.json("POST", target,
                         Map.of("password", PasswordFile.newPassword(passwordFile))));
         var password = NodeJson.text(NodeJson.object(answer), "password");
-        System.out.println(answer.header(NodeClient.NODE) + " (" + answer.node()
+        System.out.println(answer.header(NodeHttp.NODE_HEADER) + " (" + answer.node()
                 + ") has created a cluster; the other nodes join by themselves");
         if (!password.isEmpty())
             System.out.println("shown only once: " + SecurityOptions.describeAdmin(password));

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Address;
+import org.bellwether.client.connection.AuthorityTrust;
 import org.bellwether.contract.checks.SelfCheck;
 import org.bellwether.daemon.client.ClusterStatus;
 import org.bellwether.daemon.client.Credentials;
@@ -18,7 +19,6 @@ import org.bellwether.daemon.client.ServerProblem;
 import org.bellwether.daemon.terminal.Failure;
 import org.bellwether.daemon.terminal.FailureReason;
 import org.bellwether.frontend.security.Authority;
-import org.bellwether.frontend.tls.Certificates;
 import org.bellwether.server.Server;
 import org.bellwether.server.directory.AdoptedSecrets;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ final class SecretAdoption {
     SecretAdoption(Path dir, Authority secret) {
         this.dir = dir;
         this.secret = secret;
-        this.fingerprint = Certificates.fingerprint(secret.certificate());
+        this.fingerprint = AuthorityTrust.fingerprint(secret.certificate());
         this.adopted = AdoptedSecrets.readIn(dir);
         if (adopted.isCorrupt()) {
             log.warn("{} is corrupt. The node repairs it if its secret is the cluster's. To adopt a"

@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.bellwether.api.Address;
+import org.bellwether.client.connection.ClientTls;
+import org.bellwether.client.connection.HttpClients;
 import org.bellwether.etcd.proto.AuthenticateResponse;
 import org.bellwether.etcd.proto.UserRequest;
 import org.bellwether.etcd.rpc.JsonMessages;
 import org.bellwether.etcd.rpc.RpcError;
-import org.bellwether.frontend.client.HttpClients;
-import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.transfer.importing.ImportException;
 import org.jspecify.annotations.Nullable;
 

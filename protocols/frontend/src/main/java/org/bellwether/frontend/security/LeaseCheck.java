@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.NumberedWrite;
 import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
@@ -42,6 +43,8 @@ public final class LeaseCheck {
     /// Returns null if the write needs no check.
     static @Nullable LeaseCheck of(Command command, KeyValueStore store, Login login) {
         if (login.access().allowsAll(Permission.WRITE, Bytes.EMPTY)) return null;
+        if (command instanceof NumberedWrite numbered)
+            return numbered.command() == null ? null : of(numbered.command(), store, login);
         if (command instanceof Once once) return of(once.command(), store, login);
         if (command instanceof LeaseEdit.Revoke(long id, var user))
             return new LeaseCheck(store, login, List.of(new LeaseEdit.Describe(id, user)));

@@ -1,6 +1,9 @@
 package org.bellwether.frontend.security;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -10,10 +13,12 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.FeedEdit;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
@@ -78,6 +83,14 @@ public final class UserStore implements KeyValueStore {
         return access().isAdmin() ? LeaseEdit.ANY_USER : login.user();
     }
 
+    /// Gives a command an idempotency key. Each user has keys of its own, or one could read the
+    /// outcomes of another.
+    public Once once(Bytes key, Command command) {
+        var user = (login.user() + "\n").getBytes(ISO_8859_1);
+        return new Once(Bytes.wrap(ByteBuffer.allocate(user.length + key.length()).put(user)
+                .put(key.array()).array()), command);
+    }
+
     public Access access() {
         return login.access();
     }
@@ -140,6 +153,15 @@ public final class UserStore implements KeyValueStore {
     /// Notes in the audit log a change that the front end has made for this client.
     public void recordChange(String action, String detail, Outcome outcome) {
         if (security.settings() != null) record(action, detail, AuditRecord.resultOf(outcome));
+    }
+
+    /// Notes in the audit log that the client has created or deleted a feed.
+    public void recordChange(FeedEdit edit, Outcome outcome) {
+        // An invalid name could be any text.
+        if (edit instanceof FeedEdit.Acknowledge || edit.check(store.limits()) != null) return;
+        recordChange("feed",
+                (edit instanceof FeedEdit.Create ? "create " : "delete ") + edit.name(),
+                outcome);
     }
 
     /// See [AuditLog#addFlush].
@@ -230,6 +252,11 @@ public final class UserStore implements KeyValueStore {
     @Override
     public List<ClusterEvent> events(long after) {
         return store.events(after);
+    }
+
+    @Override
+    public long elapsedMillis() {
+        return store.elapsedMillis();
     }
 
     @Override

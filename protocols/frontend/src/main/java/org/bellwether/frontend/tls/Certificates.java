@@ -7,7 +7,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -25,6 +24,7 @@ import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
+import org.bellwether.client.connection.AuthorityTrust;
 import org.bellwether.frontend.security.Authority;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -46,7 +46,6 @@ public final class Certificates {
     /// clock is wrong by a year. Some systems refuse certificates of servers that are valid for more than 825 days in all.
     private static final Duration NODE_MARGIN = Duration.ofDays(400);
     private static final Duration AUTHORITY_MARGIN = Duration.ofDays(100 * 365);
-    private static final String AUTHORITY_NAME = "CN=cluster authority ";
     private static final int SERIAL_BITS = 127;
     /// The position of `keyCertSign` among the usages of a key (RFC 5280 §4.2.1.3).
     private static final int SIGNS_CERTIFICATES = 5;
@@ -60,7 +59,7 @@ public final class Certificates {
     public static Authority createAuthority(long nowMillis) {
         try {
             var pair = newKeyPair();
-            var name = new X500Principal(AUTHORITY_NAME
+            var name = new X500Principal(AuthorityTrust.NAME
                     + HexFormat.of().toHexDigits(RANDOM.nextInt()) + ", O=Bellwether");
             var builder = authorityBuilder(name, name, nowMillis, pair.getPublic());
             return new Authority(Bytes.wrap(sign(builder, pair.getPrivate())),
@@ -81,11 +80,6 @@ public final class Certificates {
                 .addExtension(Extension.subjectKeyIdentifier, false,
                         new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
         return builder;
-    }
-
-    /// Whether a cluster has made this certificate for its authority.
-    static boolean isOfCluster(X509Certificate authority) {
-        return authority.getSubjectX500Principal().getName().startsWith(AUTHORITY_NAME);
     }
 
     /// Signs a certificate with an authority, and verifies it.
@@ -209,15 +203,5 @@ public final class Certificates {
     private static PrivateKey privateKey(Bytes encoded) throws GeneralSecurityException {
         return KeyFactory.getInstance("EC")
                 .generatePrivate(new PKCS8EncodedKeySpec(encoded.array()));
-    }
-
-    /// Returns the SHA-256 of a certificate in hexadecimal digits, by which a new node recognises its cluster.
-    public static String fingerprint(Bytes certificate) {
-        try {
-            return HexFormat.of().formatHex(
-                    MessageDigest.getInstance("SHA-256").digest(certificate.array()));
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("Java has no SHA-256", missing);
-        }
     }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.client.connection.AuthorityTrust;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.Invitation;
 import org.bellwether.frontend.security.JoinToken;
@@ -35,7 +36,7 @@ public record InitialSecurity(SecurityRecord settings, JoinToken token) {
                 ? PasswordHash.ofNoPassword()
                 : PasswordHash.of(PasswordHash.digest(password.getBytes(StandardCharsets.UTF_8)));
         var admin = new User(ADMIN, true, List.of(hash), List.of(Rule.ADMIN));
-        var token = new JoinToken(Certificates.fingerprint(signing.certificate()),
+        var token = new JoinToken(AuthorityTrust.fingerprint(signing.certificate()),
                 Secrets.random());
         var invitation = Invitation.of("first", token.secret(), nowMillis + INVITATION.toMillis(),
                 false);

@@ -10,6 +10,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.client.connection.AuthorityTrust;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.text.SavedText;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -59,7 +60,7 @@ public record Pem(List<X509Certificate> certificates, @Nullable PrivateKey key) 
         var key = pem.key();
         try {
             if (key == null || pem.certificates().size() != 1
-                    || !Certificates.isOfCluster(pem.certificates().getFirst())
+                    || !AuthorityTrust.isOfCluster(pem.certificates().getFirst())
                     || !belongsTo(key, pem.certificates().getFirst())) {
                 throw new IllegalArgumentException(
                         "this is not a certificate authority with its key;" + HOW_TO_CREATE);

@@ -7,20 +7,18 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import org.bellwether.api.NodeId;
+import org.bellwether.client.connection.AuthorityTrust;
+import org.bellwether.client.connection.ClientTls;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +29,6 @@ public final class TlsContexts {
             ? SslProvider.OPENSSL
             : SslProvider.JDK;
     private static final String NEWEST = "TLSv1.3";
-    private static final char[] NO_PASSWORD = {};
 
     private final SecuritySettings settings;
     private final NodeCertificate own;
@@ -99,7 +96,8 @@ public final class TlsContexts {
         if (made != null) return made;
         try {
             made = SSLContext.getInstance("TLS");
-            made.init(keyManagers(own.key(), own.chainArray()), new TrustManager[]{trust}, null);
+            made.init(ClientTls.keyManagers(own.key(), own.chainArray()), new TrustManager[]{trust},
+                    null);
         } catch (GeneralSecurityException | IOException failed) {
             throw new IllegalStateException("cannot prepare TLS", failed);
         }
@@ -107,18 +105,10 @@ public final class TlsContexts {
         return made;
     }
 
-    static KeyManager[] keyManagers(PrivateKey key, X509Certificate... chain)
-            throws GeneralSecurityException, IOException {
-        var store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        store.setKeyEntry("own", key, NO_PASSWORD, chain);
-        var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(store, NO_PASSWORD);
-        return keys.getKeyManagers();
-    }
-
-    AuthorityTrust trust() {
-        return trust;
+    /// Returns the TLS with which this node calls the HTTP ports of the others. Must not be called on
+    /// the event loop.
+    public ClientTls ofHttpClient() {
+        return ClientTls.ofNode(blocking(), trust);
     }
 
     /// Checks a link that may have been opened with earlier settings.

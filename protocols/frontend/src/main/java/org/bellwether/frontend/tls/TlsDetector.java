@@ -13,6 +13,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.SSLSession;
+import org.bellwether.client.connection.ClientTls;
 import org.jspecify.annotations.Nullable;
 
 /// Takes connections with and without TLS on one port, told apart by their first byte. If the cluster requires TLS, a plain

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
+import org.bellwether.client.connection.AuthorityTrust;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.junit.jupiter.api.Test;
@@ -85,7 +86,7 @@ class NodeTlsTest {
             trust(known).check(chain);
             validate(chain, known, NOW);
         }
-        new AuthorityTrust(Certificates.fingerprint(OLD.certificate())).check(chain);
+        new AuthorityTrust(AuthorityTrust.fingerprint(OLD.certificate())).check(chain);
     }
 
     @Test
@@ -100,7 +101,7 @@ class NodeTlsTest {
         var forged = new X509Certificate[]{chain(NOW, NEW)[0],
                 Certificates.decode(OLD.certificate())};
         assertThrows(CertificateException.class,
-                () -> new AuthorityTrust(Certificates.fingerprint(OLD.certificate()))
+                () -> new AuthorityTrust(AuthorityTrust.fingerprint(OLD.certificate()))
                         .check(forged));
     }
 

@@ -17,7 +17,6 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.LeaseEdit;
-import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.security.UserStore;
@@ -33,7 +32,7 @@ public record Exchange(Object connection, UserStore store, ClientWrites writes, 
         Target target, Bytes body,
         ReplyMemory memoryCheck,
         Consumer<Reply> reply) {
-    private static final AsciiString IDEMPOTENCY_KEY = AsciiString.cached("Idempotency-Key");
+    public static final AsciiString IDEMPOTENCY_KEY = AsciiString.cached("Idempotency-Key");
     private static final int IDEMPOTENCY_KEY_CHARS_MAX = 255;
     private static final Pattern WEIGHT = Pattern.compile("(?i)q=([01](\\.[0-9]*)?)");
 
@@ -68,7 +67,6 @@ public record Exchange(Object connection, UserStore store, ClientWrites writes, 
         });
     }
 
-    /// Each user has keys of its own, or one could read the outcomes of another.
     private Command once(Command command) {
         if (command instanceof LeaseEdit.Renew || command instanceof LeaseEdit.Describe)
             return command;
@@ -78,8 +76,7 @@ public record Exchange(Object connection, UserStore store, ClientWrites writes, 
             throw BadRequest.of(IDEMPOTENCY_KEY + " is given once, and has 1 to "
                     + IDEMPOTENCY_KEY_CHARS_MAX + " characters");
         }
-        return new Once(Bytes.wrap((store.login().user() + "\n" + key).getBytes(ISO_8859_1)),
-                command);
+        return store.once(Bytes.wrap(key.getBytes(ISO_8859_1)), command);
     }
 
     /// Whether the client names a media type. A weight of 0 means "not acceptable" (RFC 9110 §12.4.2).

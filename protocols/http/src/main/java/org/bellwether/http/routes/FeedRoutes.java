@@ -156,11 +156,7 @@ public final class FeedRoutes {
 
     private void write(Exchange exchange, Parameters parameters, FeedEdit edit) {
         exchange.store().write(edit, parameters.remainingOptions(store).timeout(), outcome -> {
-            if (!(edit instanceof FeedEdit.Acknowledge) && edit.check(store.limits()) == null) {
-                exchange.store().recordChange("feed",
-                        (edit instanceof FeedEdit.Create ? "create " : "delete ") + edit.name(),
-                        outcome);
-            }
+            exchange.store().recordChange(edit, outcome);
             exchange.answer(outcome instanceof Outcome.Applied applied
                     ? replyTo(edit, applied)
                     : ProblemResponse.of(outcome));

@@ -8,13 +8,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Outcome;
+import org.bellwether.client.connection.AuthorityTrust;
 import org.bellwether.contract.KeyValueStore;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.Invitation;
 import org.bellwether.frontend.security.JoinToken;
 import org.bellwether.frontend.security.Secrets;
 import org.bellwether.frontend.security.SettingsChange;
-import org.bellwether.frontend.tls.Certificates;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
@@ -76,7 +76,7 @@ public final class InvitationRoutes {
             exchange.answer(SecurityRoutes.notSecure());
             return;
         }
-        var token = new JoinToken(Certificates.fingerprint(settings.authority().certificate()),
+        var token = new JoinToken(AuthorityTrust.fingerprint(settings.authority().certificate()),
                 Secrets.random());
         var created = Invitation.of(Secrets.random().substring(0, ID_LENGTH), token.secret(), end,
                 once);

@@ -21,6 +21,7 @@ import org.bellwether.api.Member;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.client.connection.AuthorityTrust;
 import org.bellwether.contract.KeyValueStore;
 import org.bellwether.contract.request.RulesVersion;
 import org.bellwether.frontend.security.AuditFiles;
@@ -134,7 +135,7 @@ public final class SecurityRoutes {
             return;
         }
         exchange.answer(new JsonObject().with("required", settings.required())
-                .with("fingerprint", Certificates.fingerprint(settings.authority().certificate()))
+                .with("fingerprint", AuthorityTrust.fingerprint(settings.authority().certificate()))
                 .with("authorities", settings.authorities().size()).with("names", settings.names())
                 .with("users", settings.users().size()).with("missing", missing(settings))
                 .withPresent("wanted_fingerprint", node.tls().wantedAuthority())

@@ -7,7 +7,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.contract.WriteCaller;
 import org.bellwether.contract.request.RequestDescription;
-import org.bellwether.machine.CommandCodec;
+import org.bellwether.fields.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.RedisSignature;
 import org.bellwether.api.StoreCall;
+import org.bellwether.fields.CallResolver;
 import org.bellwether.fields.NamedCall;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.rows.ValueType;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The calls of a state machine, and what it needs to know of the collections that they store. It
 /// has no state, so any thread may use it.
-public interface CallTable {
+public interface CallTable extends CallResolver {
     /// Returns the command with this [RedisSignature#name]; null if there is none.
     @Nullable
     CallDefinition find(String name);
@@ -32,7 +33,7 @@ public interface CallTable {
     /// Returns the ID of a stream's last entry, as an argument for a call that waits for the next.
     Bytes lastEntryId(CommandScope scope, Bytes key);
 
-    /// @throws IllegalArgumentException if the name or the number of arguments is wrong
+    @Override
     default StoreCall resolve(NamedCall call) {
         var defined = require(call.name());
         return new StoreCall(call.pop() == null ? defined : new KeepingPop(defined, call.pop()),

@@ -8,6 +8,7 @@ import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.KeyChange;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.NumberedWrite;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Traits;
@@ -128,7 +129,7 @@ public sealed interface Mutation {
     /// Removes a lease. Its keys stay.
     record DropLease(long id) implements Direct {}
 
-    /// Stores the outcome of a [Once].
+    /// Stores the outcome of a [Once] or a [NumberedWrite].
     record Remember(Bytes id, Bytes content, long deadline) implements Direct {}
 
     /// Begins to record some keys, in a history of their own or in a shared one.

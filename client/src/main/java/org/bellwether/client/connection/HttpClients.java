@@ -1,4 +1,4 @@
-package org.bellwether.frontend.client;
+package org.bellwether.client.connection;
 
 import java.net.http.HttpClient;
 import java.util.Collections;

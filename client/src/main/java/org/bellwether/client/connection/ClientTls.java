@@ -1,4 +1,4 @@
-package org.bellwether.frontend.tls;
+package org.bellwether.client.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -12,6 +12,8 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class ClientTls {
     /// The server name by which a client asks for the certificate that the cluster's authority has signed.
     public static final String SERVER_NAME = "cluster.bellwether.invalid";
+
+    private static final char[] NO_PASSWORD = {};
 
     private final SSLContext context;
     /// Null for the public authorities.
@@ -53,7 +57,7 @@ public final class ClientTls {
                     .stream().map(X509Certificate.class::cast).toList();
             if (authorities.isEmpty())
                 throw new IllegalArgumentException("there is no certificate");
-            return authorities.stream().allMatch(Certificates::isOfCluster)
+            return authorities.stream().allMatch(AuthorityTrust::isOfCluster)
                     ? new ClientTls(true, new AuthorityTrust(authorities))
                     : new ClientTls(false, usualTrust(authorities));
         } catch (GeneralSecurityException | IOException garbled) {
@@ -62,14 +66,14 @@ public final class ClientTls {
         }
     }
 
-    /// Trusts the cluster with this fingerprint, see [Certificates#fingerprint].
+    /// Trusts the cluster with this fingerprint, see [AuthorityTrust#fingerprint].
     public static ClientTls recognising(String fingerprint) {
         return new ClientTls(true, new AuthorityTrust(fingerprint));
     }
 
-    /// Trusts the other nodes of a node. Must not be called on the event loop.
-    public static ClientTls ofNode(TlsContexts contexts) {
-        return new ClientTls(contexts.blocking(), new TrustManager[]{contexts.trust()}, true);
+    /// Trusts the nodes of a cluster, as one of them that shows its own certificate.
+    public static ClientTls ofNode(SSLContext context, AuthorityTrust trust) {
+        return new ClientTls(context, new TrustManager[]{trust}, true);
     }
 
     /// Trusts the public authorities that Java knows. Loading them takes longer than a request.
@@ -98,12 +102,23 @@ public final class ClientTls {
     public ClientTls showing(PrivateKey key, List<X509Certificate> chain) {
         try {
             var shown = SSLContext.getInstance("TLS");
-            shown.init(TlsContexts.keyManagers(key, chain.toArray(X509Certificate[]::new)), trust,
+            shown.init(keyManagers(key, chain.toArray(X509Certificate[]::new)), trust,
                     null);
             return new ClientTls(shown, trust, isOfCluster);
         } catch (GeneralSecurityException | IOException unfit) {
             throw new IllegalArgumentException("this key cannot be used", unfit);
         }
+    }
+
+    /// Returns the key managers of a client that shows this certificate.
+    public static KeyManager[] keyManagers(PrivateKey key, X509Certificate... chain)
+            throws GeneralSecurityException, IOException {
+        var store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setKeyEntry("own", key, NO_PASSWORD, chain);
+        var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(store, NO_PASSWORD);
+        return keys.getKeyManagers();
     }
 
     public HttpClient.Builder configure(HttpClient.Builder client) {

@@ -1,4 +1,4 @@
-package org.bellwether.frontend.tls;
+package org.bellwether.client.connection;
 
 import java.io.Serial;
 import java.security.cert.CertificateException;

@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.fields;
 
 import java.util.EnumMap;
 import java.util.List;
@@ -16,6 +16,7 @@ import org.bellwether.api.FeedEdit;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.NumberedWrite;
 import org.bellwether.api.Once;
 import org.bellwether.api.Read;
 import org.bellwether.api.RespAddresses;
@@ -28,17 +29,10 @@ import org.bellwether.api.Step;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
-import org.bellwether.fields.FeedFields;
-import org.bellwether.fields.FieldReader;
-import org.bellwether.fields.FieldWriter;
-import org.bellwether.fields.ItemFields;
-import org.bellwether.fields.NamedCall;
-import org.bellwether.fields.PlacementFields;
-import org.bellwether.machine.call.CallTable;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes and decodes commands; see `docs/formats.md`. A command is encoded once, where it arrives. The same bytes
-/// are forwarded, logged and replicated, and decoded when the command is applied.
+/// Encodes and decodes commands; see `docs/formats.md`. Nodes forward writes in this form, the Java
+/// client sends them so, and the logs up to version 4 contain them.
 public final class CommandCodec {
     private static final int PUT = 1;
     private static final int DELETE = 2;
@@ -93,6 +87,7 @@ public final class CommandCodec {
     private static final int SEQUENCE = 71;
     private static final int EDIT_FEED = 76;
     private static final int EXPECT_WATCH = 77;
+    private static final int NUMBERED = 78;
 
     private static final int ALWAYS = 0;
     private static final int ABSENT = 1;
@@ -188,6 +183,10 @@ public final class CommandCodec {
             case Txn txn -> TxnCodec.write(txn, into.u8(TXN));
             case LeaseEdit edit -> TxnCodec.write(edit, into.u8(EDIT_LEASE));
             case Once(var id, var inner) -> write(inner, into.u8(ONCE).bytes(id));
+            case NumberedWrite(var slot, long number, long untilMillis, var inner) -> {
+                into.u8(NUMBERED).bytes(slot).i64(number).i64(untilMillis).bool(inner != null);
+                if (inner != null) write(inner, into);
+            }
             case KeepHistory(var range, boolean takesRevision) ->
                 ItemFields.write(into.u8(KEEP_HISTORY), range).bool(takesRevision);
             case ExpectWatch(var range) -> ItemFields.write(into.u8(EXPECT_WATCH), range);
@@ -258,7 +257,7 @@ public final class CommandCodec {
         return into;
     }
 
-    private static void write(Read.Plain read, FieldWriter into) {
+    static void write(Read.Plain read, FieldWriter into) {
         switch (read) {
             case Read.Get(var key) -> into.u8(GET).bytes(key);
             case Read.GetMany(var keys) -> {
@@ -331,20 +330,28 @@ public final class CommandCodec {
     }
 
     /// @throws IllegalArgumentException if the bytes are not a command
-    public static Command decode(byte[] encoded, CallTable calls) {
+    public static Command decode(byte[] encoded, CallResolver calls) {
         return decode(new FieldReader(encoded), calls);
     }
 
-    public static Command decode(FieldReader from, CallTable calls) {
+    public static Command decode(FieldReader from, CallResolver calls) {
         int code = from.u8();
-        var command = code == ONCE
-                ? new Once(from.bytes(), read(from.u8(), from, calls))
-                : read(code, from, calls);
+        var command = code == NUMBERED
+                ? new NumberedWrite(from.bytes(), from.natural(), from.natural(),
+                        from.bool() ? readWithKey(from.u8(), from, calls) : null)
+                : readWithKey(code, from, calls);
         from.end("a command");
         return command;
     }
 
-    private static Command read(int code, FieldReader from, CallTable calls) {
+    /// Reads a command that may have an idempotency key.
+    private static Command readWithKey(int code, FieldReader from, CallResolver calls) {
+        return code == ONCE
+                ? new Once(from.bytes(), read(from.u8(), from, calls))
+                : read(code, from, calls);
+    }
+
+    private static Command read(int code, FieldReader from, CallResolver calls) {
         return switch (code) {
             case TXN -> TxnCodec.readTxn(from);
             case EDIT_LEASE -> TxnCodec.readLeaseEdit(from);
@@ -359,7 +366,7 @@ public final class CommandCodec {
             case SEQUENCE -> new Sequence(
                     from.list(1, "steps", () -> readInSequence(from.u8(), from, calls)),
                     from.i32(), from.i64(), from.i64());
-            case EDIT_SCRIPTS -> new ScriptEdit(from.i64(), readScriptEditKind(from), from.bytes());
+            case EDIT_SCRIPTS -> new ScriptEdit(from.i64(), from.oneOf(SCRIPT_EDITS), from.bytes());
             case EDIT_SETTINGS -> readSettingsEdit(from);
             case EDIT_NOTE -> new NoteEdit(from.text(), from.text(), from.text(),
                     from.list(1, "steps", () -> readPlain(from.u8(), from, calls)));
@@ -392,13 +399,6 @@ public final class CommandCodec {
         return new SettingsEdit(values);
     }
 
-    private static ScriptEdit.Kind readScriptEditKind(FieldReader from) {
-        int code = from.u8();
-        if (code >= SCRIPT_EDITS.size())
-            throw new IllegalArgumentException("no change of scripts has code " + code);
-        return SCRIPT_EDITS.get(code);
-    }
-
     private static Command.Change readChange(int code, FieldReader from) {
         return switch (code) {
             case JOIN, JOIN_AS_STANDBY -> new Command.Join(from.uuid(), from.text(), from.address(),
@@ -420,19 +420,23 @@ public final class CommandCodec {
         };
     }
 
-    private static StoreRequest readInSequence(int code, FieldReader from, CallTable calls) {
+    private static StoreRequest readInSequence(int code, FieldReader from, CallResolver calls) {
         return code == TRANSACTION || code == PROGRAM
                 ? read(code, from, calls)
                 : readStep(code, from, calls);
     }
 
-    private static Step readStep(int code, FieldReader from, CallTable calls) {
-        if (code == READ_IN_DATABASE)
-            return new Read.InDatabase(from.u8(), readRead(from.u8(), from, calls));
-        return code >= GET ? readRead(code, from, calls) : readPlain(code, from, calls);
+    private static Step readStep(int code, FieldReader from, CallResolver calls) {
+        return code >= GET ? readPlainRead(code, from, calls) : readPlain(code, from, calls);
     }
 
-    private static Read.Plain readRead(int code, FieldReader from, CallTable calls) {
+    static Read.Plain readPlainRead(int code, FieldReader from, CallResolver calls) {
+        return code == READ_IN_DATABASE
+                ? new Read.InDatabase(from.u8(), readRead(from.u8(), from, calls))
+                : readRead(code, from, calls);
+    }
+
+    private static Read.Plain readRead(int code, FieldReader from, CallResolver calls) {
         return switch (code) {
             case GET -> new Read.Get(from.bytes());
             case GET_MANY -> new Read.GetMany(from.list(4, "keys", from::bytes));
@@ -449,13 +453,14 @@ public final class CommandCodec {
         };
     }
 
-    private static Command.Plain readPlain(int code, FieldReader from, CallTable calls) {
+    private static Command.Plain readPlain(int code, FieldReader from, CallResolver calls) {
         return code == IN_DATABASE
                 ? new Command.InDatabase(from.u8(), readWithoutDatabase(from.u8(), from, calls))
                 : readWithoutDatabase(code, from, calls);
     }
 
-    private static Command.Plain readWithoutDatabase(int code, FieldReader from, CallTable calls) {
+    private static Command.Plain readWithoutDatabase(int code, FieldReader from,
+            CallResolver calls) {
         return switch (code) {
             case CALL -> new Command.DefinedCall(calls.resolve(NamedCall.read(from)));
             case BATCH ->

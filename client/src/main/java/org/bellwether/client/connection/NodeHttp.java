@@ -1,4 +1,4 @@
-package org.bellwether.frontend.client;
+package org.bellwether.client.connection;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,19 +11,24 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpTimeoutException;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import org.bellwether.api.Address;
-import org.bellwether.frontend.tls.ClientTls;
 import org.jspecify.annotations.Nullable;
 
 /// Sends HTTP/1.1 requests to nodes, and follows no redirects. Safe for several threads. It has a
 /// thread of its own, and may wait for DNS, so it must not be used on an event loop.
 public final class NodeHttp implements AutoCloseable {
+    /// The header with the name of the answering node. Every answer of a node has it, except 401.
+    public static final String NODE_HEADER = "KV-Node";
+
     private final @Nullable ClientTls tls;
     private final HttpClient client;
 
@@ -55,6 +60,31 @@ public final class NodeHttp implements AutoCloseable {
     public static NodeHttp withoutProxy(@Nullable ClientTls tls, Duration connectTimeout) {
         return new NodeHttp(tls, connectTimeout,
                 HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY));
+    }
+
+    /// Like [#withoutProxy], but the client's one thread handles each response itself, which saves a
+    /// handover. Only for bodies that are read into memory.
+    public static NodeHttp forManyRequests(@Nullable ClientTls tls, Duration connectTimeout) {
+        return new NodeHttp(tls, connectTimeout,
+                HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).executor(Runnable::run));
+    }
+
+    /// Whether the other side has answered the first message of TLS with something else. It has got no
+    /// request then.
+    public static boolean isWithoutTls(IOException failed) {
+        // Java has two messages for this, which depend on how the answer has arrived.
+        return failed instanceof SSLException && String.valueOf(failed.getMessage())
+                .toLowerCase(Locale.ROOT).contains("unrecognized ssl message");
+    }
+
+    /// Whether the certificate is not trusted. The other side has got no request then.
+    public static boolean isUntrusted(IOException failed) {
+        return failed instanceof SSLHandshakeException;
+    }
+
+    /// Whether a node of a secure cluster has refused a request without TLS.
+    public static boolean needsTls(int status, String body) {
+        return status == 400 && body.contains("takes TLS only");
     }
 
     /// Returns the URI of a resource, with `https` if this client has TLS.
@@ -104,6 +134,12 @@ public final class NodeHttp implements AutoCloseable {
         }
     }
 
+    /// Sends a request, and waits for the answer. An interrupt cancels it, and closes its connection.
+    public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> body)
+            throws IOException, InterruptedException {
+        return client.send(request, body);
+    }
+
     /// Sends a request, which should have a timeout of its own.
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request,
             BodyHandler<T> body) {
@@ -114,6 +150,11 @@ public final class NodeHttp implements AutoCloseable {
     /// wait.
     public void shutdown() {
         client.shutdown();
+    }
+
+    /// Like [#shutdown], and cancels the running requests.
+    public void shutdownNow() {
+        client.shutdownNow();
     }
 
     /// Like [#shutdown], and waits for the running requests.

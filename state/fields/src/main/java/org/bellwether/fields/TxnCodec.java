@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.fields;
 
 import java.util.List;
 import org.bellwether.api.Adopt;
@@ -6,9 +6,6 @@ import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Txn;
-import org.bellwether.fields.FieldReader;
-import org.bellwether.fields.FieldWriter;
-import org.bellwether.fields.ItemFields;
 
 /// Encodes a [Txn], a [LeaseEdit] and an [Adopt] for [CommandCodec]. The code of an enum's constant is its position.
 final class TxnCodec {
@@ -64,7 +61,7 @@ final class TxnCodec {
         return ItemFields.write(into, put.traits()).bool(put.givesBack());
     }
 
-    private static void write(RangeRead read, FieldWriter into) {
+    static void write(RangeRead read, FieldWriter into) {
         var at = read.at();
         var grouping = read.grouping();
         ItemFields.write(into, read.range()).bool(at != null);
@@ -82,7 +79,7 @@ final class TxnCodec {
         if (depth > Txn.DEPTH_MAX) throw new IllegalArgumentException("too many levels");
         return new Txn(
                 from.list(1, "comparisons", () -> new Txn.Compare(ItemFields.readRange(from),
-                        oneOf(TARGETS, from), oneOf(RELATIONS, from), from.i64(), from.bytes())),
+                        from.oneOf(TARGETS), from.oneOf(RELATIONS), from.i64(), from.bytes())),
                 from.list(1, "operations", () -> readOp(from, depth)),
                 from.list(1, "operations", () -> readOp(from, depth)));
     }
@@ -94,24 +91,21 @@ final class TxnCodec {
             case UPDATE -> new Txn.Update(readPut(from), from.bool(), from.bool());
             case INCREMENT -> new Txn.Increment(from.bytes(), from.i64());
             case DELETE -> new Txn.Delete(ItemFields.readRange(from), from.bool(), from.i32());
-            case GET -> new Txn.Get(new RangeRead(ItemFields.readRange(from),
-                    from.bool() ? from.revision() : null, from.i32(), oneOf(SHOWS, from),
-                    from.bool(),
-                    from.bool() ? new RangeRead.Grouping(from.i32(), from.bytes()) : null));
+            case GET -> new Txn.Get(readRangeRead(from));
             case NESTED -> new Txn.Nested(readTxn(from, depth + 1));
             default -> throw new IllegalArgumentException("no operation has code " + code);
         };
     }
 
+    static RangeRead readRangeRead(FieldReader from) {
+        return new RangeRead(ItemFields.readRange(from), from.bool() ? from.revision() : null,
+                from.i32(), from.oneOf(SHOWS), from.bool(),
+                from.bool() ? new RangeRead.Grouping(from.i32(), from.bytes()) : null);
+    }
+
     private static Txn.Put readPut(FieldReader from) {
         return new Txn.Put(from.bytes(), from.bytes(), CommandCodec.readExpiry(from),
                 ItemFields.readTraits(from), from.bool());
-    }
-
-    private static <T> T oneOf(List<T> all, FieldReader from) {
-        int code = from.u8();
-        if (code >= all.size()) throw new IllegalArgumentException("no choice has code " + code);
-        return all.get(code);
     }
 
     static void write(LeaseEdit edit, FieldWriter into) {

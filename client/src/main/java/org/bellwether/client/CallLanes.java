@@ -1,0 +1,59 @@
+package org.bellwether.client;
+
+import java.time.Duration;
+import java.util.List;
+import org.bellwether.api.Ack;
+import org.bellwether.client.CallLane.Purpose;
+import org.bellwether.fields.RemoteRequest;
+
+/// Sorts calls into lanes. A reply waits for the slowest call of its request, so only calls that take
+/// about equally long share a lane. Safe for several threads.
+final class CallLanes {
+    private static final int SMALL_WRITE_BYTES_MAX = 256 * 1024;
+
+    private final CallLane writes;
+    /// Those that are large, or wait for all voters.
+    private final CallLane slowWrites;
+    /// Renewals of leases, above all, which must not wait behind other writes.
+    private final CallLane repeatableWrites;
+    private final CallLane reads;
+    /// Ranges, transactions and others whose results can be large.
+    private final CallLane singleReads;
+    private final CallLane watches;
+    private final List<CallLane> all;
+
+    CallLanes(KnownNodes nodes, NodeLine line) {
+        int many = RemoteRequest.CALLS_MAX;
+        writes = new CallLane(nodes, line, Purpose.WRITES, many, 1);
+        slowWrites = new CallLane(nodes, line, Purpose.WRITES, 1, 16);
+        repeatableWrites = new CallLane(nodes, line, Purpose.WRITES, many, 2);
+        reads = new CallLane(nodes, line, Purpose.READS, many, 2);
+        singleReads = new CallLane(nodes, line, Purpose.READS, 1, 32);
+        watches = new CallLane(nodes, line, Purpose.WATCHES, 1, 4_096);
+        all = List.of(writes, slowWrites, repeatableWrites, reads, singleReads, watches);
+    }
+
+    void add(OpenCall call) {
+        var lane = switch (call) {
+            case OpenWrite it when it.ack == Ack.ALL || it.bytes() > SMALL_WRITE_BYTES_MAX ->
+                slowWrites;
+            case OpenWrite it -> it.needsNumber ? writes : repeatableWrites;
+            case OpenRead it when it.waitsForChanges -> watches;
+            case OpenRead it -> it.mayShare ? reads : singleReads;
+        };
+        lane.add(call);
+    }
+
+    void onTick() {
+        all.forEach(CallLane::onTick);
+    }
+
+    /// @param wait for the open writes
+    void close(Duration wait) {
+        all.forEach(CallLane::refuseNewCalls);
+        long deadlineNanos = System.nanoTime() + wait.toNanos();
+        for (var lane : List.of(writes, slowWrites, repeatableWrites))
+            lane.awaitIdle(deadlineNanos);
+        all.forEach(CallLane::abort);
+    }
+}
