@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -215,6 +216,21 @@ class FeedsTest {
 
         assertTrue(outcome instanceof Outcome.Refused(Refusal.OverLimit _), outcome::toString);
         assertEquals(List.of("set a/small"), described());
+    }
+
+    @Test
+    void elementsOfACollectionAreNotCopied_andDoNotCountForThatLimit() {
+        create(Feed.DEFAULT_BYTES_MAX, "a/");
+        for (int i = 1; i < 32; i++)
+            pair.write(new FeedEdit.Create("f" + i, bytes("a/"))).orThrow();
+        for (int i = 0; i < 30; i++)
+            call("HSET a/hash field" + i + " " + "v".repeat(40));
+
+        var increment = new Command.DefinedCall(RedisCommands.call("HINCRBY", "a/hash", "n", "1"));
+        pair.write(new Command.Transaction(List.of(), Collections.nCopies(2_000, increment)))
+                .orThrow();
+
+        assertEquals(2_030, backlog().size());
     }
 
     @Test

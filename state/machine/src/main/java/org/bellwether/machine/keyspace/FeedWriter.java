@@ -20,6 +20,7 @@ import org.bellwether.machine.history.FeedBacklog;
 import org.bellwether.machine.history.FeedState;
 import org.bellwether.machine.history.FeedStates;
 import org.bellwether.machine.history.RevisionGap;
+import org.bellwether.machine.rows.CollectionRow;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.jspecify.annotations.Nullable;
@@ -92,16 +93,22 @@ public final class FeedWriter {
         int copies = before == null && after == null ? 0 : countRecording(rowKey);
         if (copies == 0) return;
         var key = keyspace.catalog().keyOf(rowKey);
-        long valueBytes = after == null
-                ? 0
-                : Math.max(after.value().length(), LargeStrings.length(after));
-        copiedBytes += copies * (2 * Limits.ITEM_OVERHEAD_BYTES + key.length() + valueBytes);
+        copiedBytes += copies
+                * (2L * Limits.ITEM_OVERHEAD_BYTES + key.length() + valueBytes(after));
         if (copiedBytes - copiedBeforeWrite > writeBytesMax) {
             throw new WorkLimitException("write", copiedBytes - copiedBeforeWrite, writeBytesMax,
                     "bytes for feeds");
         }
         changes.soleBatch().add(keyspace.nextRevision(), key, before,
                 after == null ? null : Items.of(keyspace, key, after, Integer.MAX_VALUE));
+    }
+
+    /// The change of a collection has no value, although its row holds elements.
+    private static int valueBytes(@Nullable Versioned row) {
+        if (row == null) return 0;
+        return CollectionRow.isIn(row)
+                ? Math.max(0, LargeStrings.length(row))
+                : row.value().length();
     }
 
     // Mutations.
