@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.FeedEdit;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
@@ -232,6 +233,19 @@ class JobReserveTest {
         assertEquals("3", ask("EXISTS", "mail", "huey.redis.jobs", "huey.redis.urgent"));
         assertEquals(List.of("queue:default", "job"), worker.say("BRPOP queue:default 0"));
         assertEquals(List.of("tickets", "ticket"), worker.say("BRPOP tickets 0"));
+    }
+
+    @Test
+    void theBacklogOfAFeedGoesBeforeAJobIsWithheld() throws Exception {
+        node.write(new FeedEdit.Create("results", List.of(Bytes.utf8("celery-task-meta-"))))
+                .orThrow();
+        ask("LPUSH", "mail", CELERY_TASK.formatted(0));
+        fill();
+        // Each result replaces the one before, so only the backlog grows.
+        for (int i = 0; i < 9; i++)
+            spend(0, 1);
+
+        assertEquals(CELERY_TASK.formatted(0), worker.say("RPOP mail"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.bellwether.node.space;
 
 import java.time.Duration;
 import java.util.List;
+import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.history.FeedStates;
 import org.bellwether.node.eviction.LogEnd;
 import org.jspecify.annotations.Nullable;
@@ -11,9 +12,9 @@ import org.slf4j.LoggerFactory;
 /// Gives up the backlogs of feeds, the largest first, so that no write is refused for their sake. It
 /// lives for one term.
 ///
-/// A write that lacks space waits for one backlog to go, and then runs again. Two limits act earlier.
-/// A disk frees the space of deleted rows only after a compaction, so backlogs may not exceed its free
-/// space. And they may take only half of `maxmemory` from keys that are evicted for them.
+/// A write that lacks space waits until enough of one backlog is gone, and then runs again. Two limits
+/// act earlier. A disk frees the space of deleted rows only after a compaction, so backlogs may not
+/// exceed its free space. And they may take only half of `maxmemory` from keys that are evicted for them.
 public final class FeedSpace {
     private static final Logger log = LoggerFactory.getLogger(FeedSpace.class);
     private static final long DISK_CHECK_NANOS = Duration.ofMillis(250).toNanos();
@@ -22,6 +23,8 @@ public final class FeedSpace {
 
     private final SpaceParts parts;
     private Need need = Need.NOTHING;
+    /// The memory that the waiting write takes in the tables.
+    private long neededBytes;
     private long lastEntryIndex;
     private long diskCheckedNanos;
     /// Whether an entry could not be appended, so that the next write must not wait for another one.
@@ -43,8 +46,10 @@ public final class FeedSpace {
         this.diskCheckedNanos = parts.loop().nanoTime();
     }
 
-    /// Asks for space for a write that would be refused, and returns false if no feed has any.
-    boolean request(FeedStates feeds, boolean isOverMaxmemory) {
+    /// Asks for space for the entry's last write, which would be refused. Returns false if no feed has any.
+    boolean request(OpenEntry entry, boolean isOverMaxmemory) {
+        var feeds = entry.feedsBefore();
+        neededBytes = entry.rowBytes() + entry.bytes();
         boolean hasAny = isOverMaxmemory ? feeds.backlogBytes() > 0 : feeds.hasPages();
         boolean isPossible = hasAny && !hasFailed;
         hasFailed = false;
@@ -69,7 +74,10 @@ public final class FeedSpace {
         }
         if (parts.storage().appliedIndex() < lastEntryIndex) return false;
         long before = end.index();
-        if (need != Need.LESS_DATA && feeds.deadBytes() > 0) {
+        // All later writes wait too, so the other dead pages are left to later entries.
+        boolean hasEnough = need == Need.DELETED_PAGES && parts.hasRoom()
+                && parts.storage().roomBytes() >= neededBytes;
+        if (need != Need.LESS_DATA && feeds.deadBytes() > 0 && !hasEnough) {
             end.remove(end.stamp(), List.of());
         } else if (need != Need.DELETED_PAGES && feeds.backlogBytes() > 0) {
             giveUpLargest(end, feeds, "a write needs its space");

@@ -74,15 +74,22 @@ public final class SpaceCheck {
         var refusal = refusal(entry, write);
         if (refusal != null) {
             if (write.place() == Place.STEP) return SpaceVerdict.Postponed.POSTPONED;
-            if (refusal.equals(WITHHELD)) return new SpaceVerdict.Denied(withheld(write.command()));
-            if (RELIEVED_BY_FEEDS.contains(refusal)
-                    && feeds.request(entry.feedsBefore(), refusal.equals(OVER_MAXMEMORY)))
+            if (requestsSpaceOfFeeds(entry, refusal, write.hasRoom()))
                 return SpaceVerdict.Postponed.POSTPONED;
+            if (refusal.equals(WITHHELD)) return new SpaceVerdict.Denied(withheld(write.command()));
             onRefused(entry, write.hasRoom());
             return new SpaceVerdict.Denied(refusal);
         }
         if (entry.hasChanged()) onAdmitted(entry);
         return SpaceVerdict.Admitted.ADMITTED;
+    }
+
+    /// Backlogs count for no quota, so they stay if only a quota withholds a job.
+    private boolean requestsSpaceOfFeeds(OpenEntry entry, Outcome refusal, boolean hasRoom) {
+        return refusal.equals(WITHHELD)
+                ? ofCluster != null && feeds.request(entry, hasRoom)
+                : RELIEVED_BY_FEEDS.contains(refusal)
+                        && feeds.request(entry, refusal.equals(OVER_MAXMEMORY));
     }
 
     /// The empty reply to a plain pop shows no data, so it need not wait for a commit.
