@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// The keys of one node that start with a prefix, and their values, at one moment, to read them in pages while writes continue.
 ///
 /// *Threads.* Called on the node's event loop, like the store. Close it soon: an open listing keeps all replaced
-/// values. The node closes it too if it is not used for a while, or if it is [parked][#park] and another needs its place.
+/// values. The node closes it too if it is not used for minutes. If another needs its place, it does so after seconds,
+/// or at once if the listing is [parked][#park].
 public interface Listing extends AutoCloseable {
     /// Returns the store's revision at the moment of the listing.
     Revision revision();

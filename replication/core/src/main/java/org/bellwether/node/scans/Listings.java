@@ -39,11 +39,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A listing keeps its place for as long as a request uses it. Between the pages of a cursor it is *parked*. Many
 /// clients read only the first page, so a new listing takes the place of such a one, and waits if there is none.
-/// Clients also stop at later pages. Their listings go only if they leave less than a quarter of the places to others.
+/// Clients also stop at later pages, or *stall* in a stream. Their listings go if they leave less than a quarter of the
+/// places to others. A stalled one also goes if no other can.
 public final class Listings {
     private static final Duration PARKED_MAX = Duration.ofSeconds(60);
     /// A stream reads its next page only when its client has taken the last one.
     private static final Duration IDLE_MAX = Duration.ofMinutes(5);
+    private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
     /// The values that an unused listing keeps must not cause the node to refuse writes.
     private static final Duration IDLE_MAX_IF_HARMFUL = Duration.ofSeconds(2);
     /// A listing may always read one page, so that other clients cannot make it fail.
@@ -127,11 +129,17 @@ public final class Listings {
         return rows.holdsHeap() ? NodeLimits.HEAP_LISTINGS_MAX : NodeLimits.LISTINGS_MAX;
     }
 
-    /// Returns the oldest parked listing of the client that has most of them.
     private @Nullable Open victim() {
-        boolean takesPaging = open.stream()
-                .filter(each -> each.parked != null && each.parked.isPaging)
-                .count() > places - places / 4;
+        var stalled = open.stream().filter(Open::isStalled).toList();
+        long paging = open.stream().filter(each -> each.parked != null && each.parked.isPaging)
+                .count();
+        boolean isCrowded = stalled.size() + paging > places - places / 4;
+        var parked = isCrowded && stalled.size() > paging ? null : parkedVictim(isCrowded);
+        return parked != null || stalled.isEmpty() ? parked : stalled.getFirst();
+    }
+
+    /// Returns the oldest parked listing of the client that has most of them.
+    private @Nullable Open parkedVictim(boolean takesPaging) {
         var byClient = new LinkedHashMap<Object, List<Open>>();
         for (var each : open) {
             if (each.parked != null && each.parked.isPaging == takesPaging && each.pages == 0)
@@ -198,6 +206,11 @@ public final class Listings {
         Open(Bytes prefix, KeyView view) {
             this.prefix = prefix;
             this.view = view;
+        }
+
+        boolean isStalled() {
+            return parked == null && pages == 0
+                    && loop.nanoTime() - usedNanos > STALLED_AFTER.toNanos();
         }
 
         @Override

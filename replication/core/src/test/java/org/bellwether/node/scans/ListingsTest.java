@@ -192,6 +192,37 @@ class ListingsTest {
     }
 
     @Test
+    void streamThatIsNotReadGivesItsPlaceToAListingThatWaits() {
+        var streams = new ArrayList<Listing>();
+        for (int i = 0; i < PLACES; i++)
+            streams.add(open());
+        var opened = new ArrayList<Object>();
+        listings.open(Bytes.EMPTY, Duration.ofMinutes(1), opened::add, opened::add);
+        pass(Duration.ofSeconds(9));
+        assertEquals(List.of(), opened);
+        var unread = streams.removeLast();
+        streams.forEach(each -> read(each, Bytes.EMPTY));
+        runBackground();
+        pass(Duration.ofSeconds(2));
+        assertFalse(unread.isOpen());
+        assertInstanceOf(Listing.class, opened.getFirst());
+        assertTrue(streams.stream().allMatch(Listing::isOpen));
+    }
+
+    @Test
+    void streamsThatAreNotReadLeaveAQuarterOfThePlaces_andKeepTheOthers() {
+        var streams = new ArrayList<Listing>();
+        for (int i = 0; i < PLACES - 1; i++)
+            streams.add(open());
+        pass(Duration.ofMinutes(1));
+        var firstPages = new ArrayList<Listing>();
+        for (int client = 0; client < PLACES; client++)
+            firstPages.add(parked(client, false));
+        assertEquals(PLACES / 4, firstPages.stream().filter(Listing::isOpen).count());
+        assertEquals(PLACES / 4 * 3, streams.stream().filter(Listing::isOpen).count());
+    }
+
+    @Test
     void manyPagesOfOneListingFailNoOther() {
         put("a", 1, Versioned.NEVER);
         var busy = open();
