@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.bellwether.api.Limits;
 import org.bellwether.contract.NodeLimits;
 import org.bellwether.frontend.json.JsonValues;
 import org.bellwether.testing.TestHttp;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -120,8 +122,23 @@ class WholeValuesTest {
     void refusedTransactionsKeepNoView() throws Exception {
         var body = "{\"then\":[{\"delete\":{\"key\":\"a\"}}]}";
         for (int i = 0; i <= NodeLimits.HEAP_LISTINGS_MAX; i++) {
-            assertEquals(400,
-                    server.send("POST", "/v1/txn?whole_values&x", body, it -> it).statusCode());
+            assertEquals(400, server.send("POST", "/v1/txn?whole_values", body,
+                    it -> it.header("Idempotency-Key", "k".repeat(256))).statusCode());
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void transactionWaitsForItsViewBeyondTheDefaultTimeout(@TempDir Path directory)
+            throws Exception {
+        var body = "{\"then\":[{\"delete\":{\"key\":\"a\"}}]}";
+        try (var leaderless = new TestServer(directory,
+                new TestServer.Setup(3, Limits.DEFAULT, HttpTimeouts.DEFAULT));
+                var patient = new Socket(leaderless.address.host(), leaderless.address.port())) {
+            patient.getOutputStream().write(("POST /v1/txn?whole_values&timeout=60s HTTP/1.0\r\n"
+                    + "Content-Length: " + body.length() + "\r\n\r\n" + body).getBytes(UTF_8));
+            assertEquals(503, leaderless.get("/v1/kv/a?timeout=6s").statusCode());
+            assertEquals(0, patient.getInputStream().available());
         }
     }
 

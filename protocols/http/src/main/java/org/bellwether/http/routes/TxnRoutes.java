@@ -1,6 +1,8 @@
 package org.bellwether.http.routes;
 
 import io.netty.handler.codec.http.HttpMethod;
+import java.time.Duration;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Outcome;
@@ -50,10 +52,16 @@ public final class TxnRoutes {
         var parameters = new Parameters(exchange);
         if (txn.onlyReads() && !exchange.target().hasParameter("ack")) {
             read(WholeValues.ofRead(exchange, parameters), parameters, txn);
-        } else {
-            WholeValues.ofWrite(exchange, parameters,
-                    it -> write(it, parameters, txn, branch -> TxnJson.of(txn, branch)));
+            return;
         }
+        boolean hasWholeValues = parameters.flag(WholeValues.PARAMETER);
+        var options = checked(exchange, Options.ofWrite(exchange, parameters, store.limits()));
+        BiConsumer<Exchange, Duration> write = (it, timeout) -> it.write(txn, options.ack(),
+                timeout, outcome -> it.answer(reply(outcome, branch -> TxnJson.of(txn, branch))));
+        if (hasWholeValues)
+            WholeValues.ofWrite(exchange, options.timeout(), write);
+        else
+            write.accept(exchange, options.timeout());
     }
 
     private void read(Exchange exchange, Parameters parameters, Txn txn) {
@@ -74,16 +82,11 @@ public final class TxnRoutes {
     }
 
     private void batch(Exchange exchange) {
-        write(exchange, new Parameters(exchange), TxnJson.parseLines(exchange.body()),
-                branch -> new JsonObject().with("operations", branch.results().size()));
-    }
-
-    private void write(Exchange exchange, Parameters parameters, Txn txn,
-            Function<Result.Branch, JsonObject> render) {
+        var txn = TxnJson.parseLines(exchange.body());
         var options = checked(exchange,
-                Options.ofWrite(exchange, parameters, store.limits()));
-        exchange.write(txn, options.ack(), options.timeout(),
-                outcome -> exchange.answer(reply(outcome, render)));
+                Options.ofWrite(exchange, new Parameters(exchange), store.limits()));
+        exchange.write(txn, options.ack(), options.timeout(), outcome -> exchange.answer(reply(
+                outcome, branch -> new JsonObject().with("operations", branch.results().size()))));
     }
 
     private static Options checked(Exchange exchange, Options options) {

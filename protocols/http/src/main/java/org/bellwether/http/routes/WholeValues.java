@@ -6,7 +6,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.bellwether.api.Consistency;
 import org.bellwether.contract.Listing;
@@ -23,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// reads and sends each value in slices, so its memory does not depend on their size.
 final class WholeValues implements Reply.Stream {
     static final String PARAMETER = "whole_values";
-    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
     private static final byte[] LOST = ",\"value_lost\":true".getBytes(UTF_8);
 
     private final Reply.@Nullable Stream pieces;
@@ -58,18 +60,18 @@ final class WholeValues implements Reply.Stream {
         return parameters.flag(PARAMETER) ? filling(exchange, null) : exchange;
     }
 
-    /// Like [#ofRead], and performs the write. That may replace the values that it returns, so a view
-    /// from before it keeps them.
-    static void ofWrite(Exchange exchange, Parameters parameters, Consumer<Exchange> write) {
-        if (!parameters.flag(PARAMETER)) {
-            write.accept(exchange);
-            return;
-        }
+    /// Performs a write whose reply gets its large values. The write may replace the values that it
+    /// returns, so a view from before it keeps them.
+    ///
+    /// @param write gets the rest of the timeout, and at least a quarter of it
+    static void ofWrite(Exchange exchange, Duration timeout, BiConsumer<Exchange, Duration> write) {
+        long beganNanos = System.nanoTime();
         exchange.writes().hold();
-        exchange.store().openValues(Consistency.LINEARIZABLE, OPEN_TIMEOUT, before -> {
+        exchange.store().openValues(Consistency.LINEARIZABLE, timeout, before -> {
+            var left = timeout.minusNanos(System.nanoTime() - beganNanos);
             var filling = filling(exchange, before);
             try {
-                write.accept(filling);
+                write.accept(filling, Collections.max(List.of(left, timeout.dividedBy(4))));
             } catch (BadRequest bad) {
                 filling.answer(ProblemResponse.badRequest(bad.detail()));
             }
