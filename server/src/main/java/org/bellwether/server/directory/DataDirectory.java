@@ -56,10 +56,13 @@ public final class DataDirectory {
     }
 
     /// Returns the data directory of a running node that contains this directory, on the same file
-    /// system; null if there is none. It may block.
+    /// system; null if there is none. The directory need not exist yet. It may block.
     public static @Nullable Path enclosing(Path inner) {
         try {
-            var real = inner.toRealPath();
+            var existing = inner.toAbsolutePath();
+            while (Files.notExists(existing) && existing.getParent() != null)
+                existing = existing.getParent();
+            var real = existing.toRealPath();
             for (var dir = real; dir != null; dir = dir.getParent()) {
                 if (Files.exists(dir.resolve(PID)) && Files.isDirectory(dir.resolve(LOG)))
                     return Files.getFileStore(dir).equals(Files.getFileStore(real)) ? dir : null;

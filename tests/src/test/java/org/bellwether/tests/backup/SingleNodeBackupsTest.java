@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.nio.file.Files;
+import java.util.List;
 import org.bellwether.cli.Typed;
 import org.bellwether.daemon.terminal.Exit;
 import org.bellwether.server.offline.ClusterRecovery;
@@ -59,7 +60,10 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
     void onlyANewLocationIsRefusedInsideTheDataDirectory() throws Exception {
         try (var _ = start(1 << 30)) {
             var inside = Files.createDirectory(dir.resolve("n1/backups"));
-            assertSays("would be lost", bell(Exit.USAGE, "backups schedule " + inside));
+            for (var each : List.of(inside, dir.resolve("n1/not/yet"))) {
+                assertSays("would be lost",
+                        bell(Exit.USAGE, "backups schedule " + each + " --no-wait"));
+            }
 
             var location = dir.resolve("link");
             bell(Exit.OK, "backups schedule " + location + " --no-wait");
