@@ -55,6 +55,23 @@ class ManualTest {
         followAll(dir, SECURITY);
     }
 
+    @Test
+    @Tag("long")
+    void jsonLinesAreDumpedAndLoaded(@TempDir Path dir) throws IOException {
+        var page = ROOT.resolve("docs/rdb-files.md");
+        try (var terminal = new Terminal(dir)) {
+            terminal.type("bell dev --nodes 1");
+            for (var command : ManualPage.block(page, "sh", "users.jsonl").lines().toList()) {
+                var said = terminal.type(command);
+                assertEquals(0, said.exitCode(), command + "\n" + said.text());
+            }
+            var revision = "revision\":\\d+";
+            assertEquals(ManualPage.block(page, "json", "user/ann").replaceAll(revision, ""),
+                    Files.readString(dir.resolve("users.jsonl")).replaceAll(revision, ""));
+            assertEquals("{\"plan\":\"pro\"}", terminal.type("bell get user/ann").text());
+        }
+    }
+
     private static void followAll(Path dir, String... pages) throws IOException {
         assumeTrue(Terminal.has("curl") && Terminal.has("redis-cli") && Terminal.has("etcdctl"),
                 "curl, redis-cli and etcdctl are not on the PATH");
