@@ -14,25 +14,27 @@ import org.jspecify.annotations.Nullable;
 /// key `NAME`, which shows the holder to readers, and excludes the clients of release 0.7.0.
 ///
 /// A key counts as a place only if it is named after its own lease, so other keys under `NAME/` do
-/// not block the claim. A user that may not use the keys under `NAME/` competes only for the key `NAME`.
+/// not block the claim. A user that may not use the keys under `NAME/` competes only for the key `NAME`,
+/// and so does a claim whose place would be too long for a key.
 final class LockClaim {
     private final LockSteps steps;
     private final long lease;
     /// Set before the lock is taken. From then on, the thread that renews the lease reads it.
     private volatile @Nullable Holder place;
-    private volatile boolean mayQueue = true;
+    private volatile boolean mayQueue;
     /// The older places that may still exist, the oldest first; null until they are read.
     private @Nullable List<Holder> older;
 
     LockClaim(LockSteps steps, long lease) {
         this.steps = steps;
         this.lease = lease;
+        this.mayQueue = placeOf(lease).length() <= Limits.DEFAULT.keyBytesMax();
     }
 
     /// Returns the key to wait for, or the key of the lock with this claim's lease. It can be
     /// repeated after a failure.
     Holder advance() {
-        if (older == null) older = enterQueue();
+        if (older == null) older = mayQueue ? enterQueue() : List.of();
         // Each claim waits for its neighbour, so a release wakes only one.
         for (; !older.isEmpty(); older.removeLast()) {
             var neighbour = stillThere(older.getLast());
@@ -76,7 +78,7 @@ final class LockClaim {
     private List<Holder> placesBefore(Holder own) {
         var found = new ArrayList<Holder>();
         // A lease is written as a signed hexadecimal number.
-        for (var range = new KeyRange(under("-"), under("g"));;) {
+        for (var range = new KeyRange(under(steps.name(), "-"), under(steps.name(), "g"));;) {
             var page = steps.page(range);
             for (var each : page.keys()) {
                 if (each.lease() != Traits.NO_LEASE && each.key().equals(placeOf(each.lease()))
@@ -91,13 +93,12 @@ final class LockClaim {
     }
 
     private Bytes placeOf(long anyLease) {
-        return under(Long.toString(anyLease, 16));
+        return LockSteps.placeOf(steps.name(), anyLease);
     }
 
-    private Bytes under(String suffix) {
-        var name = steps.name().array();
+    static Bytes under(Bytes name, String suffix) {
         var rest = Bytes.utf8("/" + suffix).array();
-        return Bytes
-                .wrap(ByteBuffer.allocate(name.length + rest.length).put(name).put(rest).array());
+        return Bytes.wrap(ByteBuffer.allocate(name.length() + rest.length).put(name.array())
+                .put(rest).array());
     }
 }

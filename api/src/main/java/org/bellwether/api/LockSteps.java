@@ -22,6 +22,11 @@ public interface LockSteps {
     /// @param hasMore whether the range goes on behind them
     record Page(List<Holder> keys, boolean hasMore) {}
 
+    /// Returns the key with which a lease queues for the lock of this name.
+    static Bytes placeOf(Bytes name, long lease) {
+        return LockClaim.under(name, Long.toString(lease, 16));
+    }
+
     /// Returns the key of the lock.
     Bytes name();
 

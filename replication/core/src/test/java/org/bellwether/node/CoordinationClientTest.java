@@ -14,6 +14,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.HeldLock;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.Limits;
 import org.bellwether.api.LockSteps;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Txn;
@@ -85,6 +86,23 @@ class CoordinationClientTest {
         var node = cluster.leader();
         return CompletableFuture.supplyAsync(
                 () -> node.machine.catalog().histories().records(key), node.loop).join();
+    }
+
+    @Test
+    void aNameMayBeAsLongAsAKey(@TempDir Path directory) throws Exception {
+        try (var cluster = new LocalCluster(directory, 1, LocalCluster.STEADY)) {
+            cluster.awaitReady();
+            var store = cluster.leader().store;
+            for (int spare = 0; spare <= 18; spare++) {
+                var name = Bytes.utf8("n".repeat(Limits.DEFAULT.keyBytesMax() - spare));
+                var first = store.lock(name, TTL).get();
+                var waiting = store.lock(name, TTL);
+                first.close();
+                try (var second = waiting.get()) {
+                    assertTrue(second.isHeld() && second.fence() > first.fence());
+                }
+            }
+        }
     }
 
     @Test
