@@ -5,9 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.LockSteps;
 import org.bellwether.cli.keys.KeyStream;
 import org.bellwether.daemon.client.NodeClient;
 import org.bellwether.daemon.client.NodeClient.Call;
@@ -68,8 +71,10 @@ public final class WatchCommand implements Callable<Integer> {
         var start = !position.isEmpty()
                 ? "&after=" + position
                 : from == null ? "" : "&from=" + from;
+        // Only the previous item of a deleted key has its lease.
+        boolean needsPrevious = json || !prefix.isEmpty();
         return Call.get("/v1/watch?prefix=" + NodeClient.escape(prefix) + "&initial=" + wantsState
-                + "&prev=" + json + NodeClient.WHOLE_VALUES + start);
+                + "&prev=" + needsPrevious + NodeClient.WHOLE_VALUES + start);
     }
 
     private void follow(BufferedReader lines) throws IOException {
@@ -84,7 +89,7 @@ public final class WatchCommand implements Callable<Integer> {
                 System.err.println("bell: changes were lost, so all keys follow again");
             if (kind.equals("reset")) position = "";
             if (json && kind.equals("reset")) System.out.println(line);
-            if (!CHANGES.contains(kind)) continue;
+            if (!CHANGES.contains(kind) || isOfQueue(event)) continue;
             if (event.containsKey("value_bytes")) {
                 System.err.println("bell: the large value of " + printable(event, "key")
                         + " at revision " + NodeJson.number(event, "revision")
@@ -97,6 +102,15 @@ public final class WatchCommand implements Callable<Integer> {
             Output.check();
             linesLeft--;
         }
+    }
+
+    /// Whether a process enters or leaves the queue of the lock or election that the prefix names.
+    private boolean isOfQueue(Map<?, ?> change) {
+        var item = NodeJson.text(change, "event").equals("put") ? change : change.get("prev");
+        return !prefix.isEmpty() && item instanceof Map<?, ?> fields
+                && fields.get("lease") instanceof String lease
+                && LockSteps.placeOf(Bytes.utf8(prefix), HexFormat.fromHexDigitsToLong(lease))
+                        .equals(Bytes.utf8(NodeJson.text(change, "key")));
     }
 
     /// Returns the kind, the key and the value of a change.
