@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// The requests for a lock, through a [KeyValueClient].
@@ -88,11 +89,15 @@ record ClientLockSteps(KeyValueClient client, Bytes name, Bytes value) implement
     @Override
     public void awaitChange(Holder known, Duration timeout) {
         var range = KeyRange.of(known.key());
-        var now = client.read(new ChangesRead(range, null), Consistency.LINEARIZABLE, TIMEOUT)
+        var outcome = client.read(new ChangesRead(range, null), Consistency.LINEARIZABLE, TIMEOUT)
                 .join();
-        var after = ((Result.Changes) now.orThrow().result()).through();
-        if (known.equals(holder(known.key())))
-            client.read(new ChangesRead(range, after), Consistency.LOCAL, timeout).join();
+        if (outcome instanceof Outcome.Applied(Result.Changes now, var _)
+                && known.equals(holder(known.key()))) {
+            outcome = client.read(new ChangesRead(range, now.through()), Consistency.LOCAL, timeout)
+                    .join();
+        }
+        // Without a history, or on a node that is overloaded, the caller polls.
+        if (!(outcome instanceof Outcome.Applied)) LockSupport.parkNanos(KeyWatch.RETRY.toNanos());
     }
 
     @Override

@@ -51,7 +51,11 @@ public final class HeldLock implements AutoCloseable {
         try {
             while (!Thread.interrupted()) {
                 try {
-                    if (lock == null || !lock.isInTime()) lock = replace(lock, steps, ttl);
+                    if (lock != null && !lock.isInTime()) {
+                        lock.close();
+                        lock = null;
+                    }
+                    if (lock == null) lock = start(steps, ttl);
                     var holder = lock.claim.advance();
                     if (holder.lease() == lock.lease && lock.claim.hasLostPlace()) lock.lose();
                     if (holder.lease() == lock.lease && lock.isInTime()) {
@@ -75,8 +79,7 @@ public final class HeldLock implements AutoCloseable {
         }
     }
 
-    private static HeldLock replace(@Nullable HeldLock lapsed, LockSteps steps, Duration ttl) {
-        if (lapsed != null) lapsed.close();
+    private static HeldLock start(LockSteps steps, Duration ttl) {
         var lock = new HeldLock(steps, ttl);
         Thread.ofVirtual().name("lock renewal").start(lock::keepRenewing);
         Thread.ofVirtual().name("lock deadline").start(lock::awaitDeadline);
