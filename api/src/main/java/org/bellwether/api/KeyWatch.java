@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes the changes of a range or a feed to a listener, in their order, each once. It goes on through
 /// changes of the leader. The next changes are read when the listener has returned.
+///
+/// The events of a range lack values above [Limits#ITEM_BYTES_MAX]; see [Item#hasValue]. Those of a
+/// feed have whole new values.
 public final class KeyWatch implements AutoCloseable {
     static final Duration WAIT = Duration.ofSeconds(5);
     static final Duration RETRY = Duration.ofMillis(100);
@@ -66,6 +69,9 @@ public final class KeyWatch implements AutoCloseable {
     @Nullable
     Outcome read(KeyValueClient client, Read read) throws InterruptedException {
         var outcome = client.read(read, Consistency.LOCAL, WAIT).join();
+        // A node that lags may lack a feed, a setting or a permission, because these take no revision.
+        if (outcome instanceof Outcome.Refused)
+            outcome = client.read(read, Consistency.LINEARIZABLE, WAIT).join();
         if (!outcome.isSafeToRetry()) return hasEnded() ? null : outcome;
         Thread.sleep(RETRY);
         return null;
