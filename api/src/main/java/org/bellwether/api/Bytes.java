@@ -36,7 +36,7 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(array.clone());
     }
 
-    /// Returns the UTF-8 encoding of a text.
+    /// Returns the UTF-8 encoding of a text. An unpaired surrogate becomes `?`.
     public static Bytes utf8(String text) {
         return wrap(text.getBytes(UTF_8));
     }

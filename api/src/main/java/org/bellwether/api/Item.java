@@ -20,6 +20,23 @@ public record Item(Bytes key, Versioned value, Traits traits, String type, int b
         return isString() && value.value().length() == bytes;
     }
 
+    /// Returns the key as text.
+    ///
+    /// @throws IllegalStateException if it is not UTF-8
+    public String keyText() {
+        return StrictUtf8.decodeKey(key);
+    }
+
+    /// Returns the value as text.
+    ///
+    /// @throws IllegalStateException if it is not UTF-8, or this item [lacks it][#hasValue]
+    public String text() {
+        if (hasValue()) return StrictUtf8.decodeValue(key, value.value());
+        throw new IllegalStateException(isString()
+                ? "the " + bytes + " bytes of '" + key + "' were left out; get the key to read them"
+                : "the key '" + key + "' holds a " + type);
+    }
+
     /// Returns the same without the bytes of its value.
     public Item withoutValue() {
         return new Item(key, new Versioned(Bytes.EMPTY, value.created(), value.modified(),

@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes a replicated store, from any thread.
+/// Reads and writes a replicated store, from any thread. Its methods take bytes and return futures;
+/// most applications use [#blocking] instead.
 ///
 /// *Outcomes.* The futures of [#write] and [#read] complete with an [Outcome]: what the cluster decided, which may be a
 /// refusal. They fail only if the caller made a mistake or the node behind this client is closed. The futures of the
@@ -53,6 +54,13 @@ public interface KeyValueClient {
     /// @return the new client; this one stays as it is
     default KeyValueClient with(Consistency consistency, Duration timeout) {
         return new ConfiguredClient(this, consistency, timeout);
+    }
+
+    /// Returns the everyday calls in a form that takes text and blocks, with listings, transactions
+    /// and mirrors. They use this client's [#consistency] and [#timeout]. Keep the result, and share
+    /// it between threads, so that their transactions can take turns on hot keys.
+    default BlockingClient blocking() {
+        return new BlockingClient(this);
     }
 
     /// Reads the value of a key.
@@ -140,7 +148,8 @@ public interface KeyValueClient {
     default CompletableFuture<KeyWatch> consume(String name, FeedListener listener) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(listener, "listener");
-        return map(read(new FeedRead.Describe(name), consistency(), timeout()),
+        // Acknowledgements take no revision, so only such a read is sure to see the last one.
+        return map(read(new FeedRead.Describe(name), Consistency.LINEARIZABLE, timeout()),
                 applied -> KeyWatch.start(new FeedConsumer(this, name, listener),
                         ((Result.Feeds) applied.result()).feeds().getFirst().position()));
     }
@@ -179,7 +188,9 @@ public interface KeyValueClient {
                 future.completeExceptionally(failure);
             } else {
                 try {
-                    future.complete(value.apply(outcome.orThrow()));
+                    var result = value.apply(outcome.orThrow());
+                    // After a cancellation, no caller could close the watch.
+                    if (!future.complete(result) && result instanceof KeyWatch watch) watch.close();
                 } catch (RuntimeException notApplied) {
                     future.completeExceptionally(notApplied);
                 }

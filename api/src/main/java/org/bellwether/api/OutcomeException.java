@@ -8,7 +8,11 @@ public final class OutcomeException extends RuntimeException {
 
     /// Describes an outcome that is not applied.
     public OutcomeException(Outcome outcome) {
-        super(describe(outcome));
+        this(outcome, describe(outcome));
+    }
+
+    OutcomeException(Outcome outcome, String message) {
+        super(message);
         this.outcome = outcome;
     }
 
