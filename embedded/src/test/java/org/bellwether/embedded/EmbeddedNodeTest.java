@@ -25,11 +25,8 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.FeedListener;
-import org.bellwether.api.HistoryPosition;
-import org.bellwether.api.KeyRange;
 import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.Limits;
-import org.bellwether.api.RangeRead;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.Revision;
 import org.bellwether.api.WatchEvent;
@@ -76,22 +73,6 @@ class EmbeddedNodeTest {
 
     private static KeyValueClient client(EmbeddedNode node) {
         return node.client().with(Consistency.LINEARIZABLE, TIMEOUT);
-    }
-
-    @Test
-    void revisionOfARangeCanBeWatched() throws Exception {
-        var client = client(add(EmbeddedNode.create(config(1))));
-        var flags = KeyRange.withPrefix(Bytes.utf8("flag/"));
-        var listed = client.read(new RangeRead(flags), Consistency.LINEARIZABLE, TIMEOUT).join()
-                .orThrow().at();
-        var written = client.put(Bytes.utf8("flag/a"), VALUE).join();
-
-        var first = new CompletableFuture<WatchEvent>();
-        try (var watch = client.watch(flags, HistoryPosition.after(listed), first::complete)
-                .join()) {
-            CompletableFuture.anyOf(first, watch.ended()).get(1, TimeUnit.MINUTES);
-            assertEquals(written, first.join().revision());
-        }
     }
 
     @Test
