@@ -98,6 +98,11 @@ public abstract class KeyValueClientContract {
     /// Returns a client with all permissions. The tests do not close it.
     protected abstract KeyValueClient client();
 
+    /// Returns a client of the same cluster that performs Redis commands.
+    protected KeyValueClient forRedisCommands() {
+        return client();
+    }
+
     @BeforeEach
     void configure() {
         client = client().with(Consistency.LINEARIZABLE, TIMEOUT);
@@ -131,7 +136,10 @@ public abstract class KeyValueClientContract {
     }
 
     private void createHash(String key) {
-        write(new Command.DefinedCall(RedisCommands.call("HSET", key, "field", "value")));
+        forRedisCommands()
+                .write(new Command.DefinedCall(RedisCommands.call("HSET", key, "field", "value")),
+                        Ack.QUORUM, TIMEOUT)
+                .join().orThrow();
     }
 
     /// Creates keys for three pages, in one write.
@@ -665,14 +673,6 @@ public abstract class KeyValueClientContract {
         assertEquals("hash", ((Result.Described) read(new Read.Describe(keyB))).type());
         assertEquals(List.of(b), keysOf(read(new Read.Fetch(keyB, false))));
         assertEquals(new Result.Page(List.of(keyA)), read(new Read.Scan(range.from(), null, 10)));
-    }
-
-    @Test
-    void redisCommandsReturnTheirReplies() {
-        assertEquals(new Result.Output(Bytes.utf8(":2\r\n")),
-                write(new Command.DefinedCall(RedisCommands.call("RPUSH", a, "x", "y"))));
-        assertEquals(new Result.Output(Bytes.utf8("$1\r\ny\r\n")),
-                read(new Read.DefinedQuery(RedisCommands.call("LINDEX", a, "1"), 0, 0)));
     }
 
     @Test

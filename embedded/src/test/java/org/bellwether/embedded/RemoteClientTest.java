@@ -1,0 +1,96 @@
+package org.bellwether.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyValueClient;
+import org.bellwether.api.OutcomeException;
+import org.bellwether.client.Bellwether;
+import org.bellwether.client.ClientBuilder;
+import org.bellwether.server.directory.AccessFiles;
+import org.bellwether.testing.Await;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The client of a secure cluster. It is given the address of a read replica, and finds the leader.
+class RemoteClientTest extends KeyValueClientContract {
+    private static final String PASSWORD = "a good password";
+    private static final List<EmbeddedNode> NODES = new ArrayList<>();
+    private static Path ca;
+    private static Bellwether client;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws NodeStartException {
+        NODES.add(EmbeddedNode.create(config(dir.resolve("n1")).secure(PASSWORD)));
+        NODES.add(EmbeddedNode.join(config(dir.resolve("n2")).readReplica(),
+                NODES.getFirst().client()));
+        ca = dir.resolve("n1").resolve(AccessFiles.AUTHORITIES);
+        Await.until("the file of the CA", () -> Files.exists(ca));
+        client = builder().ca(ca).user("admin", PASSWORD).connect();
+    }
+
+    private static NodeConfig config(Path directory) {
+        return NodeConfig.in(directory).listen("127.0.0.1:0").http("127.0.0.1:0");
+    }
+
+    private static ClientBuilder builder() {
+        return Bellwether.builder(NODES.getLast().self().http().toString())
+                .connectTimeout(Duration.ofMinutes(1));
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        NODES.reversed().forEach(EmbeddedNode::close);
+        NODES.clear();
+    }
+
+    @Override
+    protected KeyValueClient client() {
+        return client;
+    }
+
+    @Override
+    protected KeyValueClient forRedisCommands() {
+        return NODES.getFirst().client();
+    }
+
+    private static void assertFails(String reason, ClientBuilder builder) {
+        var failure = assertThrows(OutcomeException.class, builder::connect);
+        assertTrue(String.valueOf(failure.getMessage()).contains(reason), failure::toString);
+    }
+
+    @Test
+    void wrongOptionsFailAtOnce_andSayWhatIsMissing() {
+        assertFails("takes TLS only", builder());
+        assertFails("cannot prove that it belongs", builder().user("admin", PASSWORD));
+        assertFails("authenticate as a user", builder().ca(ca));
+        assertFails("wrong user or password", builder().ca(ca).user("admin", "another password"));
+        assertThrows(IllegalArgumentException.class,
+                builder().ca(ca.resolveSibling("missing.pem"))::connect);
+    }
+
+    @Test
+    void theBuilderSetsTheShortForms_andAClosedClientFails() {
+        var local = builder().ca(ca).user("admin", PASSWORD).consistency(Consistency.LOCAL)
+                .timeout(Duration.ofMinutes(1)).connect();
+        var store = local.blocking();
+        for (int i = 0; i < 50; i++) {
+            store.put("own-write", "v" + i);
+            assertEquals(Optional.of("v" + i), store.get("own-write"));
+        }
+        assertEquals(Consistency.LOCAL, local.consistency());
+        local.close();
+        assertThrows(IllegalStateException.class, () -> store.get("own-write"));
+    }
+}
