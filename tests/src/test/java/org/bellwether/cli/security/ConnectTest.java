@@ -52,7 +52,7 @@ class ConnectTest {
             const write = () => client.set('node', 'v').then(console.log, () => setTimeout(write, 100));
             process.stdin.on('data', write);
             """;
-    private static final String JAVA_PROGRAM = """
+    private static final String LETTUCE_PROGRAM = """
             import io.lettuce.core.*;
             import io.lettuce.core.codec.StringCodec;
             import io.lettuce.core.masterreplica.MasterReplica;
@@ -67,6 +67,19 @@ class ConnectTest {
                             Thread.sleep(100);
                         }
                     }
+                }
+            }
+            """;
+
+    /// This one needs no loop for a failover.
+    private static final String JAVA_PROGRAM = """
+            import org.bellwether.client.Bellwether;
+            void main() {
+                LINES
+                var keys = store.with(store.consistency(), Duration.ofMinutes(1)).blocking();
+                while (IO.readln() != null) {
+                    keys.put("own", "OK");
+                    IO.println(keys.get("own").orElseThrow());
                 }
             }
             """;
@@ -93,6 +106,8 @@ class ConnectTest {
                 printed);
         assertTrue(section("Go").contains("[]string{\"a:6401\", \"[::1]:6402\"}"), printed);
         assertTrue(section("etcdctl").contains(" 'https://a:2379,https://[::1]:2380' "), printed);
+        assertTrue(section("Java (bellwether-client)").contains(
+                "builder(\"a:7401\", \"[::1]:7402\").ca(Path.of(\"/my <user>/$1.pem\"))"), printed);
         assertEquals("https://a:7401/ui", section("console"));
         assertEquals("rediss://me%40shop:${BELLWETHER_PASSWORD}@a:6401", section("URL"));
     }
@@ -124,9 +139,8 @@ class ConnectTest {
             var programs = List.of(start(PYTHON, paste("Python", PYTHON_PROGRAM, "client.py")),
                     start(NodeJs.command(Path.of(paste("Node.js", NODE_PROGRAM, "client.js")))
                             .toArray(String[]::new)),
-                    start(System.getProperty("java.home") + "/bin/java", "-cp",
-                            System.getProperty("java.class.path"),
-                            paste("Java", JAVA_PROGRAM, "Client.java")));
+                    startJava(paste("Java (Lettuce)", LETTUCE_PROGRAM, "Lettuce.java")),
+                    startJava(paste("Java (bellwether-client)", JAVA_PROGRAM, "Client.java")));
             expectAnswers(programs);
 
             // The first node of the lines is the leader too.
@@ -169,6 +183,11 @@ class ConnectTest {
         var said = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
         assertEquals(0, process.waitFor(), script + "\n" + errors());
         return said;
+    }
+
+    private Process startJava(String file) throws IOException {
+        return start(System.getProperty("java.home") + "/bin/java", "-cp",
+                System.getProperty("java.class.path"), file);
     }
 
     private Process start(String... command) throws IOException {

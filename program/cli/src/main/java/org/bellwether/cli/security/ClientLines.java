@@ -36,6 +36,9 @@ record ClientLines(List<String> http, List<Address> resp, List<String> etcd) {
 
             # console, for a browser; every node serves it
             http://<first http node>/ui
+
+            # Java (bellwether-client)
+            var store = Bellwether.connect(<java http nodes>);
             """;
 
     private static final String OPEN_ETCD = """
@@ -82,6 +85,9 @@ record ClientLines(List<String> http, List<Address> resp, List<String> etcd) {
 
             # console, for a browser; every node serves it
             https://<first http node>/ui
+
+            # Java (bellwether-client)
+            var store = Bellwether.builder(<java http nodes>).ca(Path.of(<ca text>)).user("<user>", System.getenv("BELLWETHER_PASSWORD")).connect();
             """;
 
     private static final String SECURE_ETCD = """
@@ -148,6 +154,7 @@ record ClientLines(List<String> http, List<Address> resp, List<String> etcd) {
     private String fill(String template, String scheme, Map<String, String> login) {
         var words = new HashMap<>(login);
         words.put("http nodes", http.stream().map(Shell::quote).collect(joining(" ")));
+        words.put("java http nodes", http.stream().map(NodeJson::quote).collect(joining(", ")));
         words.put("first http node", http.stream().findFirst().orElse("HOST:PORT"));
         words.put("etcd nodes",
                 Shell.quote(etcd.stream().map(node -> scheme + node).collect(joining(","))));

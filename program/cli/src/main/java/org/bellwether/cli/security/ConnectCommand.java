@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "connect",
         description = {
                 "Prints connection examples for tools and client libraries.",
-                "Covers curl, redis-cli, etcdctl and common libraries. The examples list several nodes, and contain no password."})
+                "Covers curl, the Java client, redis-cli, etcdctl and common libraries. The examples list several nodes, and contain no password."})
 public final class ConnectCommand implements Runnable {
     @Parameters(paramLabel = "USER", arity = "0..1",
             description = "The user name in the examples (default: --user, or admin).")
