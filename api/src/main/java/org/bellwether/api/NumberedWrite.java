@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// **Internal.** A write of a remote client, whose fate the client can learn later from any node. It
+/// **Internal:** not for applications.
+///
+/// A write of a remote client, whose fate the client can learn later from any node. It
 /// needs cluster version 11.
 ///
 /// A client has a *slot* for each of its open writes, and numbers the writes of a slot. For each

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// says so.
 class InternalTypesTest {
     private static final Path API = Path.of("../api/src/main/java/org/bellwether/api");
-    private static final int COUNT = 10;
+    private static final int COUNT = 12;
 
     private static List<String> internalTypes() throws IOException {
         var names = new ArrayList<String>();

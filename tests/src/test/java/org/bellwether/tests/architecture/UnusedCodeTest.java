@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 /// A member may stay for a test or a benchmark that uses it, because they need to observe state
 /// and to inject faults. A class that only they use belongs among them.
 class UnusedCodeTest {
-    private static final Set<String> PUBLISHED = Set.of(ROOT + ".api", ROOT + ".embedded");
+    private static final Set<String> PUBLISHED = Set.of(ROOT + ".api", ROOT + ".client",
+            ROOT + ".embedded");
 
     private final SourceWords sources = new SourceWords(MavenModules.sourceFiles("src"));
     private final TestReferences tests = new TestReferences();

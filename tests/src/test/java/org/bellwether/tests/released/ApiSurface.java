@@ -90,7 +90,7 @@ final class ApiSurface {
     }
 
     private static String shorten(String type) {
-        return type.replaceAll("org\\.bellwether\\.(api|embedded)\\.", "").replace('$', '.')
+        return type.replaceAll("org\\.bellwether\\.(api|client|embedded)\\.", "").replace('$', '.')
                 .replaceAll("java\\.(\\w+\\.)+(?=[A-Z])", "");
     }
 }

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import org.bellwether.api.KeyValueClient;
 import org.bellwether.cli.CommandLineSurface;
 import org.bellwether.cli.OptionsReference;
+import org.bellwether.client.Bellwether;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,11 @@ class ReleasedSurfaceTest {
     void embeddedNodes() throws Exception {
         var node = Class.forName("org.bellwether.embedded.EmbeddedNode");
         compare("embedded.txt", ApiSurface.lines(node, false));
+    }
+
+    @Test
+    void javaClient() throws Exception {
+        compare("client.txt", ApiSurface.lines(Bellwether.class, false));
     }
 
     /// The classes of users that implement an interface lack every new method without a default.
