@@ -55,6 +55,7 @@ nav:
           - 5. Migrate your data: docs/moving.md
   - Guides:
       - docs/records.md
+      - docs/java.md
       - docs/redelivery.md
       - docs/sharing.md
       - docs/cache.md
@@ -62,7 +63,6 @@ nav:
       - docs/coming-from-etcd.md
       - docs/rdb-files.md
       - docs/console.md
-      - docs/java.md
   - Operations:
       - docs/production.md
       - docs/kubernetes.md

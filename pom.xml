@@ -639,7 +639,7 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- Publishes the libraries for programs that run a node themselves; docs/java.md has the command. -->
+    <!-- Publishes the libraries for Java applications; docs/java.md has the command. -->
     <profile>
       <id>release</id>
       <build>

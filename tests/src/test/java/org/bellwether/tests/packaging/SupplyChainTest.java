@@ -121,7 +121,8 @@ class SupplyChainTest {
             assertTrue(managed.contains("maven-" + plugin + "-plugin"), plugin);
         var inherited = new HashSet<>(managed);
         inherited.addAll(values(parent, "/project/build/plugins/plugin[version]/artifactId"));
-        var poms = new ArrayList<>(List.of(parent, ROOT.resolve("examples/embedded/pom.xml")));
+        var poms = new ArrayList<>(List.of(parent, ROOT.resolve("examples/embedded/pom.xml"),
+                ROOT.resolve("examples/accounts/pom.xml")));
         for (var module : values(parent, "/project/modules/module"))
             poms.add(ROOT.resolve(module).resolve("pom.xml"));
         for (var pom : poms) {
