@@ -9,6 +9,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.fields.RemoteRequest;
 import org.bellwether.frontend.connections.LargeRequest;
+import org.bellwether.http.remote.RemoteRoute;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the body of a request. Its memory grows with the bytes that arrived, not with the
@@ -22,6 +23,8 @@ final class BodyBuffer {
     private int length;
     /// The size that the body has at most if it is a large value; otherwise 0.
     private int largeBytes;
+    /// A call of the Java client is decoded beside its body, so its value exists twice.
+    private int copies = 1;
     private @Nullable LargeRequest large;
 
     BodyBuffer(Limits limits, Supplier<LargeRequest> newRequest) {
@@ -45,6 +48,7 @@ final class BodyBuffer {
             long known = HttpUtil.getContentLength(head,
                     length + more > shortBytesMax ? RemoteRequest.BYTES_MAX : 0L);
             largeBytes = known > shortBytesMax ? (int) known : 0;
+            copies = isLarge() && RemoteRoute.isItsPath(head.uri()) ? 2 : 1;
             // Copying many megabytes would take too long.
             int capacity = length + more > shortBytesMax && HttpUtil.isContentLengthSet(head)
                     ? largeBytes
@@ -60,14 +64,14 @@ final class BodyBuffer {
     /// @param isNext whether all earlier requests are answered. They may need such memory themselves
     boolean awaitsMemory(boolean isNext, Runnable reserved) {
         if (large == null && isNext) large = newRequest.get();
-        return large == null || !large.reserve(largeBytes, reserved);
+        return large == null || !large.reserve((long) copies * largeBytes, reserved);
     }
 
     /// Returns the request with its whole body, and clears the buffer.
     HttpCall take(HttpRequest head) {
         var call = new HttpCall(head,
                 Bytes.wrap(length == bytes.length ? bytes : Arrays.copyOf(bytes, length)), null);
-        if (large != null) large.onReceived(length);
+        if (large != null) large.onReceived((long) copies * length);
         call.large = large;
         large = null;
         clear();

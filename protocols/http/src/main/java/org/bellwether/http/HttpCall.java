@@ -30,8 +30,8 @@ final class HttpCall {
     long startedNanos = arrivedNanos;
     @Nullable
     Reply reply;
-    /// Size of the reply's body, until it is written.
-    int replyBytes;
+    /// Size of the reply's body, until it is written; before, what the route holds for it.
+    long replyBytes;
     /// Holds the memory for a large value in the request or in its reply.
     @Nullable
     LargeRequest large;

@@ -441,11 +441,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     /// Refuses a read whose reply does not fit into memory. The reply to a write is always sent,
     /// because the write was performed.
     private Reply reserveMemory(HttpCall request, Reply reply) {
+        quota.replyWritten(request.replyBytes);
+        request.replyBytes = 0;
         var noRoom = request.isWrite() ? null : memoryFor(request).refusalOf(reply.body.length);
         if (noRoom != null) return noRoom;
-        request.replyBytes = reply.stream == null
-                ? reply.body.length
-                : Math.toIntExact(reply.stream.heldBytes());
+        request.replyBytes = reply.stream == null ? reply.body.length : reply.stream.heldBytes();
         quota.addReply(request.replyBytes);
         return reply;
     }
@@ -454,6 +454,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         return new ReplyMemory(server.port().memory(), this, context().executor(), () -> {
             if (request.large == null) request.large = new LargeRequest(this, quota);
             return request.large;
+        }, more -> {
+            request.replyBytes += more;
+            quota.addReply(more);
         });
     }
 

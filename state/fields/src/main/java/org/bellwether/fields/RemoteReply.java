@@ -3,6 +3,8 @@ package org.bellwether.fields;
 import java.util.List;
 import org.bellwether.api.NumberedWrite;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.api.WatchEvent;
 
 /// The body in which a node answers a [RemoteRequest].
 ///
@@ -17,10 +19,17 @@ public record RemoteReply(NodeState node, List<Outcome> outcomes) {
             NumberedWrite.FORGOTTEN, LEFT_OUT);
     private static final int OUTCOME_BYTES_EXPECTED = 64;
 
+    /// Returns the size of the values in an outcome, including those of changes.
+    public static long bytesOf(Outcome outcome) {
+        return outcome instanceof Outcome.Applied(Result.Changes changes, var _)
+                ? changes.events().stream().mapToLong(WatchEvent::size).sum()
+                : outcome.valueBytes();
+    }
+
     public byte[] encode() {
         long valueBytes = 0;
         for (var outcome : outcomes)
-            valueBytes += outcome.valueBytes();
+            valueBytes += bytesOf(outcome);
         // An array that grows would need three times the size of a large value.
         long bytes = valueBytes > RemoteRequest.SHARED_BYTES_MAX
                 ? FieldWriter.measure(this::write)

@@ -3,6 +3,7 @@ package org.bellwether.http.exchange;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.connections.LargeRequest;
@@ -11,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// Finds the memory for the reply to one request.
 ///
 /// @param large returns the holder of the memory for a large value
+/// @param held  counts more bytes for the connection, until the request is answered
 public record ReplyMemory(ClientMemory memory, ClientMemory.Client client,
-        ScheduledExecutorService loop, Supplier<LargeRequest> large) {
+        ScheduledExecutorService loop, Supplier<LargeRequest> large, LongConsumer held) {
     /// Replies up to this size are sent even if the memory is full, such as health checks and
     /// errors.
     private static final int ALWAYS_ALLOWED_BYTES = 4096;

@@ -33,6 +33,7 @@ import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.ReadCodec;
 import org.bellwether.fields.RemoteCall;
+import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.UserStore;
 import org.jspecify.annotations.Nullable;
@@ -44,26 +45,33 @@ import org.jspecify.annotations.Nullable;
 final class OfferedCalls {
     /// Limit for the keys, operations and steps of a call. Each is an object on the node's heap.
     static final int PARTS_MAX = 65_536;
+    private static final int PART_BYTES = 80;
     private static final CallResolver NO_REDIS_COMMANDS = _ -> {
         throw new IllegalArgumentException("send Redis commands to the Redis port");
     };
 
     private final UserStore user;
     private final UUID client;
+    private long parts;
 
     OfferedCalls(UserStore user, UUID client) {
         this.user = user;
         this.client = client;
     }
 
+    /// Returns about how much memory the calls take beside their bytes, as far as they are decoded.
+    long objectBytes() {
+        return parts * PART_BYTES;
+    }
+
     private FieldReader readerOf(RemoteCall call) {
-        int[] parts = {0};
+        long partsMax = parts + PARTS_MAX;
         return new FieldReader(call.encoded()).beforeEachList(length -> {
-            parts[0] += length;
-            if (parts[0] > PARTS_MAX) {
+            if (parts + length > partsMax) {
                 throw new IllegalArgumentException(
                         "it has more than " + PARTS_MAX + " keys, operations and steps");
             }
+            parts += length;
         });
     }
 
@@ -144,13 +152,20 @@ final class OfferedCalls {
                 "only an embedded node performs a " + request.getClass().getSimpleName());
     }
 
+    /// Whether the user may write a key in any database.
+    static boolean mayWrite(Access access) {
+        return access.mayWriteAnyKey() || access.databases().numbers().stream()
+                .anyMatch(database -> access.in(database).mayWriteAnyKey());
+    }
+
     /// Checks the permissions that a write needs here, but not on other routes: this one returns
     /// whole outcomes, and that of a failed condition has the key's value.
     @Nullable
     Refusal refusalOf(Command command) {
         var access = user.access();
         if (access.isAdmin()) return null;
-        if (command instanceof NumberedWrite && !access.mayWriteAnyKey())
+        // Settling writes a row. Any other write has a row only if its command has changed something.
+        if (command instanceof NumberedWrite it && it.command() == null && !mayWrite(access))
             return new Refusal.Forbidden("this user may not change keys");
         for (var part : RequestDescription.of(command).parts()) {
             if (!(part.request() instanceof Command.Plain step) || step.valuesMax() == 0) continue;

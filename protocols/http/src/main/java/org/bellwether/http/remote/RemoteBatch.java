@@ -1,17 +1,19 @@
 package org.bellwether.http.remote;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Command;
 import org.bellwether.api.FeedEdit;
+import org.bellwether.api.FeedRead;
 import org.bellwether.api.NumberedWrite;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.api.WatchEvent;
 import org.bellwether.contract.ListedHistory;
 import org.bellwether.contract.ReadCaller;
 import org.bellwether.fields.RemoteCall;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class RemoteBatch {
     private static final long REPLY_BYTES_MAX = 2 * 1024 * 1024;
     private static final Outcome NO_MEMORY = new Outcome.Overloaded(Outcome.Busy.FULL,
-            "the node has no memory for the reply");
+            "the node has no memory for this call");
     private static final Outcome NEW_PERMISSIONS = new Outcome.Overloaded(Outcome.Busy.NOT_READY,
             "the user's permissions have changed during the read");
 
@@ -46,6 +48,8 @@ final class RemoteBatch {
     private final long beganNanos = System.nanoTime();
     private int unanswered;
     private long valueBytes;
+    /// The time for which a watch waits is no latency. It is the only call of its request.
+    private boolean isWatch;
 
     /// @param reply gets the outcomes in the order of the calls
     RemoteBatch(Exchange exchange, RemoteRequest request, ClientPort<?> port,
@@ -60,17 +64,39 @@ final class RemoteBatch {
         this.unanswered = calls.size();
     }
 
-    /// A large command first waits for memory, because it is decoded beside the body.
+    /// Decodes all calls before the first one starts. Their objects can take far more memory than
+    /// their bytes, so they are counted.
     void start() {
-        long bytes = exchange.body().length();
-        if (bytes > RemoteRequest.SHARED_BYTES_MAX
-                && !exchange.memoryCheck().reserve(2 * bytes, this::start))
-            return;
-        for (int i = 0; i < calls.size(); i++) {
-            switch (calls.get(i)) {
-                case RemoteCall.OfRead read -> read(i, read);
-                case RemoteCall.OfWrite write -> write(i, write);
-            }
+        var starts = new ArrayList<Runnable>(calls.size());
+        for (int i = 0; i < calls.size(); i++)
+            starts.add(decode(i));
+        if (exchange.memoryCheck().refusalOf(offered.objectBytes()) == null) {
+            exchange.memoryCheck().held().accept(offered.objectBytes());
+            starts.forEach(Runnable::run);
+        } else {
+            for (int i = 0; i < calls.size(); i++)
+                answer(i, NO_MEMORY);
+        }
+    }
+
+    /// Returns the task that starts the call, or refuses it.
+    private Runnable decode(int index) {
+        try {
+            return switch (calls.get(index)) {
+                case RemoteCall.OfRead call -> {
+                    var read = offered.readOf(call);
+                    if (isShared() && !RemoteRequest.mayShare(read))
+                        throw new IllegalArgumentException("it needs a request of its own");
+                    yield () -> read(index, call, read);
+                }
+                case RemoteCall.OfWrite call -> {
+                    var command = offered.commandOf(call);
+                    yield () -> write(index, call, command);
+                }
+            };
+        } catch (IllegalArgumentException malformed) {
+            var why = "the node refuses this call: " + malformed.getMessage();
+            return () -> answer(index, new Outcome.Refused(new Refusal.Malformed(why)));
         }
     }
 
@@ -83,21 +109,9 @@ final class RemoteBatch {
                 .ofMillis(Math.clamp(call.timeoutMillis(), 0, store.limits().timeoutMillisMax()));
     }
 
-    private void refuse(int index, IllegalArgumentException malformed) {
-        answer(index, new Outcome.Refused(
-                new Refusal.Malformed("the node refuses this call: " + malformed.getMessage())));
-    }
-
     // Writes.
 
-    private void write(int index, RemoteCall.OfWrite call) {
-        Command command;
-        try {
-            command = offered.commandOf(call);
-        } catch (IllegalArgumentException malformed) {
-            refuse(index, malformed);
-            return;
-        }
+    private void write(int index, RemoteCall.OfWrite call, Command command) {
         var refusal = offered.refusalOf(command);
         if (refusal != null) {
             answer(index, new Outcome.Refused(refusal));
@@ -122,22 +136,17 @@ final class RemoteBatch {
                 || !(result.unwrap() instanceof Result.Leased lease) || lease.keys().isEmpty())
             return outcome;
         var keys = lease.keys().stream().filter(key -> store.access().allows(Permission.READ, key));
-        return new Outcome.Applied(new Result.Leased(lease.id(), lease.ttlMillis(),
-                lease.leftMillis(), keys.toList()), at);
+        var shown = new Result.Leased(lease.id(), lease.ttlMillis(), lease.leftMillis(),
+                keys.toList());
+        return new Outcome.Applied(result instanceof Result.Replicated(var _, boolean everywhere)
+                ? new Result.Replicated(shown, everywhere)
+                : shown, at);
     }
 
     // Reads.
 
-    private void read(int index, RemoteCall.OfRead call) {
-        Read read;
-        try {
-            read = offered.readOf(call);
-            if (isShared() && !RemoteRequest.mayShare(read))
-                throw new IllegalArgumentException("it needs a request of its own");
-        } catch (IllegalArgumentException malformed) {
-            refuse(index, malformed);
-            return;
-        }
+    private void read(int index, RemoteCall.OfRead call, Read read) {
+        isWatch = read instanceof ChangesRead || read instanceof FeedRead.Next;
         var caller = new Reader(index);
         ListedHistory.beginFor(store, read, call.consistency(), timeoutOf(call),
                 left -> store.read(read, call.consistency(), left, caller));
@@ -170,17 +179,11 @@ final class RemoteBatch {
         public void accept(Outcome outcome) {
             if (!store.access().equals(allowedBy))
                 answer(index, NEW_PERMISSIONS);
-            else if (exchange.memoryCheck().refusalOf(bytesOf(outcome)) != null)
+            else if (exchange.memoryCheck().refusalOf(RemoteReply.bytesOf(outcome)) != null)
                 answer(index, NO_MEMORY);
             else
                 answer(index, outcome);
         }
-    }
-
-    private static long bytesOf(Outcome outcome) {
-        return outcome instanceof Outcome.Applied(Result.Changes changes, var _)
-                ? changes.events().stream().mapToLong(WatchEvent::size).sum()
-                : outcome.valueBytes();
     }
 
     // The reply.
@@ -189,13 +192,15 @@ final class RemoteBatch {
         var operation = calls.get(index) instanceof RemoteCall.OfRead
                 ? RequestStatistics.Operation.READ
                 : RequestStatistics.Operation.WRITE;
-        if (!outcome.equals(RemoteReply.LEFT_OUT))
+        if (!isWatch && !outcome.equals(RemoteReply.LEFT_OUT))
             port.requests().record(operation, endingOf(outcome), System.nanoTime() - beganNanos);
         long bytes = outcome.valueBytes();
         boolean fits = bytes == 0 || valueBytes < REPLY_BYTES_MAX;
         outcomes[index] = fits ? outcome : RemoteReply.LEFT_OUT;
         if (fits) valueBytes += bytes;
-        if (--unanswered == 0) reply.accept(Arrays.asList(outcomes));
+        if (--unanswered == 0)
+            reply.accept(Arrays.asList(outcomes));
+        else if (fits && bytes > 0) exchange.memoryCheck().held().accept(bytes);
     }
 
     private static RequestStatistics.Ending endingOf(Outcome outcome) {

@@ -87,8 +87,9 @@ public final class RemoteRoute {
         if (!request.cluster().equals(own)) {
             exchange.answer(ProblemResponse.of(HttpResponseStatus.CONFLICT, "other_cluster",
                     "this node belongs to the cluster " + own));
-        } else if (hasNumbers(request) && !clients.admit(exchange.store().login().user(),
-                request.client(), System.nanoTime())) {
+        } else if (hasNumbers(request) && OfferedCalls.mayWrite(exchange.store().access())
+                && !clients.admit(exchange.store().login().user(),
+                        request.client(), System.nanoTime())) {
             exchange.answer(ProblemResponse.busy("too many Java clients have written in the last"
                     + " minutes; let each process keep one client open"));
         } else {
