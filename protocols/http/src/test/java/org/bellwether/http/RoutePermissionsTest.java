@@ -50,6 +50,8 @@ class RoutePermissionsTest {
         allow(ADMIN, "", "GET /v1/debug", "GET /v1/debug/profile");
         allow(ALL, "", "GET /ui", "GET /ui/");
         allow(USERS, "", "GET /v1/session", "POST /v1/session");
+        // RemoteRouteTest tries the permissions of the calls.
+        allow(USERS, "", "GET /v1/client", "POST /v1/client");
         allow(READERS, "?prefix=app:", "GET /v1/keys");
         allow(READERS, "?key=app:k", "GET /v1/keys/contents");
         allow(WRITERS, "?key=app:k", "POST /v1/keys/contents", "DELETE /v1/keys/contents");

@@ -11,6 +11,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.daemon.serve.OptionsFileTarget;
+import org.bellwether.fields.RemoteReplyTarget;
+import org.bellwether.fields.RemoteRequestTarget;
 import org.bellwether.frontend.security.SecuritySettingsTarget;
 import org.bellwether.http.HttpRequestTarget;
 import org.bellwether.log.LogRecordTarget;
@@ -38,7 +40,8 @@ class DecoderFuzzTest {
         return Stream.<FuzzTarget>of(new RedisRequestTarget(), new HttpRequestTarget(),
                 new LogRecordTarget(), new LogRecoveryTarget(), new TableFormatTarget(),
                 new SnapshotHeadTarget(), new PeerFrameTarget(), new OptionsFileTarget(),
-                new SecuritySettingsTarget(), new RdbFileTarget())
+                new SecuritySettingsTarget(), new RdbFileTarget(), new RemoteRequestTarget(),
+                new RemoteReplyTarget())
                 .map(target -> Named.of(target.getClass().getSimpleName(), target));
     }
 
