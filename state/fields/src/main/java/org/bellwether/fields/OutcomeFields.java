@@ -368,7 +368,10 @@ public final class OutcomeFields {
             case NO_LEASE -> new Refusal.NoLease(in.i64());
             case NO_FEED -> new Refusal.NoFeed(in.text());
             case FORBIDDEN -> new Refusal.Forbidden(in.text());
-            default -> throw new IllegalArgumentException("no refusal has code " + type);
+            case 0 -> throw new IllegalArgumentException("no refusal has code 0");
+            // A released client meets the refusals of later releases. Each of them must consist of
+            // one field of bytes, which begins with a text that says why.
+            default -> new Refusal.Conflict(in.part().text());
         };
     }
 
