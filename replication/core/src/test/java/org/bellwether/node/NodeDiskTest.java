@@ -24,6 +24,7 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.NumberedWrite;
 import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes whose disk is full, slow or broken.
 class NodeDiskTest {
@@ -141,6 +143,36 @@ class NodeDiskTest {
                 assertInstanceOf(Outcome.Applied.class, first, removes::toString);
                 assertEquals(first, node.store.write(once, TIMEOUT).join());
             }
+        }
+    }
+
+    /// These writes count as removals, although each of them adds a row.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void outcomesOfNumberedWritesLeaveTheLastMemoryToDeletes(boolean hasIdempotencyKey)
+            throws Exception {
+        try (var cluster = new VirtualCluster(directory, 1)) {
+            var first = cluster.leader();
+            first.stop();
+            cluster.heapBytes = 32 << 20;
+            var node = cluster.start(first.self);
+            cluster.awaitReady();
+            put(node, SMALL).orThrow();
+            long untilMillis = node.ask(() -> node.storage.metadata().stamp()).deadlineIn(300_000);
+
+            Outcome outcome;
+            int slots = 0;
+            do {
+                outcome = node.store.write(
+                        new NumberedWrite(Bytes.utf8(++slots + "-".repeat(60_000)), 1, untilMillis,
+                                hasIdempotencyKey ? Once.of(new Command.Delete(SMALL)) : null),
+                        TIMEOUT).join();
+            } while (outcome instanceof Outcome.Applied || outcome.equals(NumberedWrite.NOT_RUN));
+
+            assertTrue(refusedForSpace(outcome), outcome::toString);
+            var delete = new NumberedWrite(KEY, 1, untilMillis, new Command.Delete(KEY));
+            assertEquals(new Result.Deleted(true),
+                    node.store.write(delete, TIMEOUT).join().orThrow().result());
         }
     }
 

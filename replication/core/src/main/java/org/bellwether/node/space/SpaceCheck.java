@@ -3,6 +3,7 @@ package org.bellwether.node.space;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.bellwether.api.NumberedWrite;
 import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
@@ -240,11 +241,17 @@ public final class SpaceCheck {
         if (exceedsMaxmemory(entry)) return OVER_MAXMEMORY;
         var quota = quotas.exceeded(entry);
         if (quota != null) return QuotaCheck.refusalBy(quota);
-        // Its outcome is a new row, which must not take the last memory from plain deletes.
-        if (write.command() instanceof Once && storage.roomBytes() <= 0) return NO_OUTCOME;
+        if (mayAddOnlyAnOutcome(write.command()) && storage.roomBytes() <= 0) return NO_OUTCOME;
         long bytes = (entry.hasOnlyRemoved() ? 0 : entry.rowBytes())
                 + (entry.needsPieces() ? entry.bytes() : 0);
         return bytes > 0 && bytes > storage.roomBytes() ? NO_MEMORY : null;
+    }
+
+    /// Such a write counts as a removal, but its row must not take the last memory from deletes. A
+    /// numbered delete stores its outcome only if it has removed something.
+    private static boolean mayAddOnlyAnOutcome(@Nullable StoreRequest write) {
+        return write instanceof Once || write instanceof NumberedWrite it
+                && (it.command() == null || it.command() instanceof Once);
     }
 
     /// Whether a write that has not run may be a worker's, so that only its execution can decide.
