@@ -32,6 +32,8 @@ enum ClientKind {
     TRANSACTIONS,
     /// See `FeedClients`.
     FEEDS,
+    /// See `NumberedClients`.
+    NUMBERED_WRITES,
     /// See `TicketClients`.
     TICKETS,
     /// See `JobClients`.
@@ -66,7 +68,7 @@ enum ClientKind {
         boolean isNewest = plan.versions().equals(BinaryVersions.NEWEST);
         if (scenario == null && plan.versions().last() >= RulesVersion.V11
                 && Math.floorMod(seed, FEED_SEEDS) == 3)
-            kinds.add(FEEDS);
+            kinds.addAll(List.of(FEEDS, NUMBERED_WRITES));
         if (scenario == null && isNewest && Math.floorMod(seed, MIXED_SEEDS) == 17) {
             kinds.addAll(List.of(CACHE, TRANSACTIONS, JOBS));
         } else if (Math.floorMod(seed, CACHE_SEEDS) == 3) {

@@ -25,6 +25,7 @@ import org.bellwether.simulation.clients.FeedClients;
 import org.bellwether.simulation.clients.JobClients;
 import org.bellwether.simulation.clients.LeaseClients;
 import org.bellwether.simulation.clients.MixedPipelines;
+import org.bellwether.simulation.clients.NumberedClients;
 import org.bellwether.simulation.clients.Pipelines;
 import org.bellwether.simulation.clients.QuotaClients;
 import org.bellwether.simulation.clients.ScriptWorkload;
@@ -94,6 +95,7 @@ public final class Simulation {
     private final @Nullable JobClients jobClients;
     private final @Nullable TicketClients ticketClients;
     private final @Nullable FeedClients feedClients;
+    private final @Nullable NumberedClients numberedClients;
     private final Set<ClientKind> clientKinds;
     private final ScriptedCluster scripted;
     private final boolean isHealthy;
@@ -206,6 +208,9 @@ public final class Simulation {
         this.feedClients = has(ClientKind.FEEDS)
                 ? new FeedClients(world, chance.split(), nodes)
                 : null;
+        this.numberedClients = has(ClientKind.NUMBERED_WRITES)
+                ? new NumberedClients(world, chance.split(), nodes)
+                : null;
     }
 
     private boolean has(ClientKind kind) {
@@ -240,6 +245,7 @@ public final class Simulation {
         if (ticketClients != null) ticketClients.stop();
         if (txnClients != null) txnClients.stop();
         if (feedClients != null) feedClients.stop();
+        if (numberedClients != null) numberedClients.stop();
         if (leaseClients != null) leaseClients.stop();
         if (collectionClients != null) collectionClients.stop();
         if (world.violation() == null) requireProgress();
@@ -266,6 +272,7 @@ public final class Simulation {
         if (ticketClients != null) ticketClients.start();
         if (txnClients != null) txnClients.start();
         if (feedClients != null) feedClients.start();
+        if (numberedClients != null) numberedClients.start();
         if (leaseClients != null) leaseClients.start();
         if (jobClients != null) jobClients.start();
         world.runUntil(world.now() + World.SECOND);
@@ -322,6 +329,8 @@ public final class Simulation {
             await(deadline, "all pages of feeds are deleted",
                     () -> !FeedClients.havePages(invariants.tables().rows()));
         }
+        if (numberedClients != null)
+            await(deadline, "all numbered writes have ended", numberedClients::isIdle);
         if (leaseClients != null) await(deadline, "all leases have ended", leaseClients::isIdle);
         if (jobClients != null) {
             await(deadline, "all jobs have started, and no pop is kept",
@@ -483,6 +492,7 @@ public final class Simulation {
 
     private void checkHistories() {
         workload.histories().forEach(this::checkHistory);
+        if (numberedClients != null) numberedClients.judge(invariants.tables().rows());
         if (scriptWorkload != null) scriptWorkload.histories().forEach(this::checkHistory);
         String why = problem(
                 RevisionOrder.check(workload.claims(), workload.unknownDeletes()));

@@ -32,8 +32,7 @@ record PatchedBug(PlantedBug bug, Path file, String right, String wrong) {
             new PatchedBug(
                     bug("import passes for a worker", FullRangeDrill.IMPORT,
                             "an import has taken"),
-                    Path.of("../state/machine/src/main/java/org/bellwether/machine/redelivery",
-                            "WorkerSigns.java"),
+                    machine("redelivery/WorkerSigns"),
                     "isImport = true;", ""));
 
     private static final List<PatchedBug> OTHERS = List.of(
@@ -87,10 +86,18 @@ record PatchedBug(PlantedBug bug, Path file, String right, String wrong) {
             new PatchedBug(
                     bug("feed drops an unacknowledged change", FeedScenariosTest.FAILURES,
                             "a feed has a gap"),
-                    Path.of("../state/machine/src/main/java/org/bellwether/machine/keyspace",
-                            "FeedWriter.java"),
+                    machine("keyspace/FeedWriter"),
                     "if (number == feed.backlog().end().page())",
                     "if (number + 1 >= feed.backlog().end().page())"),
+            new PatchedBug(
+                    bug("settled write runs twice", NumberedWriteScenariosTest.FAILOVER,
+                            "has taken effect 2 times"),
+                    machine("AtomicWrite"),
+                    "execution.keys().apply(slot.remembering(NumberedWrite.NOT_RUN));", ""),
+            new PatchedBug(
+                    bug("forgotten write runs", NumberedWriteScenariosTest.FAILOVER,
+                            "has taken effect 2 times"),
+                    machine("SlotRow"), "isInTime ? null : NumberedWrite.FORGOTTEN", "null"),
             new PatchedBug(
                     bug("late forward runs", HungNodeScenarios.DELAYED_FORWARD, "has replaced"),
                     node("writes/LateForwards"), "new TreeSet<>(answer.indexes())::contains",
@@ -127,6 +134,10 @@ record PatchedBug(PlantedBug bug, Path file, String right, String wrong) {
 
     private static Path node(String name) {
         return Path.of("../replication/core/src/main/java/org/bellwether/node", name + ".java");
+    }
+
+    private static Path machine(String name) {
+        return Path.of("../state/machine/src/main/java/org/bellwether/machine", name + ".java");
     }
 
     private static Path queues(String name) {

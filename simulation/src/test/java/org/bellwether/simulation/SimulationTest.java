@@ -87,7 +87,9 @@ class SimulationTest {
             FaultCounts.Kind.DISTURBED_REPAIRS,
             FaultCounts.Kind.CORRUPT_LOGS, FaultCounts.Kind.SLOW_READERS,
             FaultCounts.Kind.HALF_CLOSES, FaultCounts.Kind.CLIENT_TIMEOUTS,
-            FaultCounts.Kind.RECONNECTS, FaultCounts.Kind.TICKETS_TAKEN);
+            FaultCounts.Kind.RECONNECTS, FaultCounts.Kind.TICKETS_TAKEN,
+            FaultCounts.Kind.SETTLED_AS_RUN, FaultCounts.Kind.SETTLED_AS_NOT_RUN,
+            FaultCounts.Kind.WRITES_FORGOTTEN, FaultCounts.Kind.LATE_ATTEMPTS_DROPPED);
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.HOURS)
