@@ -25,21 +25,28 @@ import org.bellwether.api.Feed;
 import org.bellwether.api.FeedEdit;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.KeyRange;
+import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Step;
+import org.bellwether.api.Traits;
+import org.bellwether.api.Txn;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.WatchEvent;
+import org.bellwether.contract.NodeLimits;
 import org.bellwether.contract.request.RulesVersion;
 import org.bellwether.machine.history.FeedState;
 import org.bellwether.machine.history.FeedStates;
 import org.bellwether.machine.history.RevisionGap;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.storage.ForwardingStorage;
@@ -205,8 +212,7 @@ class FeedsTest {
     @Test
     void writeWhoseCopiesAreTooLargeIsRefused_andLeavesNoGap() {
         create(Feed.DEFAULT_BYTES_MAX, "a/");
-        for (int i = 1; i < 32; i++)
-            pair.write(new FeedEdit.Create("f" + i, bytes("a/"))).orThrow();
+        createOthers(31);
         assertInstanceOf(Outcome.Refused.class,
                 pair.write(new FeedEdit.Create("one-more", bytes("a/"))));
 
@@ -218,11 +224,80 @@ class FeedsTest {
         assertEquals(List.of("set a/small"), described());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"end", "revoke", "once"})
+    void leaseEnds_andFeedsWhoseCopiesAreTooLargeNeedAResync(String how) {
+        pair.write(new LeaseEdit.Grant(7, 60_000, "")).orThrow();
+        // The copies exceed the limit only with their content types.
+        var traits = new Traits(7, "t".repeat(256), "");
+        var keys = keys(1_900, 1_000);
+        for (var key : keys)
+            pair.write(Txn.of(new Txn.Put(key, Bytes.EMPTY, traits))).orThrow();
+        pair.write(Txn.of(new Txn.Put(Bytes.utf8("b/1"), Bytes.EMPTY, traits))).orThrow();
+        create(Feed.DEFAULT_BYTES_MAX, "b/");
+        createOthers(31);
+
+        var revoke = new LeaseEdit.Revoke(7, "");
+        var ended = pair.write(switch (how) {
+            case "revoke" -> revoke;
+            case "once" -> Once.of(revoke);
+            default -> new LeaseEdit.End(7, serialOf(7));
+        }).orThrow().at();
+
+        assertTrue(stored().backlogBytes() <= Limits.CHANGED_BYTES_MAX);
+        assertEquals(1, backlog().size());
+        var others = stored().live().stream().filter(feed -> !feed.name().equals(NAME)).toList();
+        var lost = others.stream().filter(feed -> feed.hasLostAfter(feed.acknowledged())).toList();
+        assertTrue(!lost.isEmpty() && lost.size() < others.size(), lost.size() + " are lost");
+        for (var feed : others) {
+            boolean isLost = lost.contains(feed);
+            assertEquals(isLost ? 0 : keys.size(), feed.describe(pair.now()).changes());
+            assertEquals(isLost, feed.goneThrough().equals(ended));
+        }
+        var name = lost.getFirst().name();
+        pair.write(new FeedEdit.Acknowledge(name, HistoryPosition.after(ended))).orThrow();
+        put("a/later", 1);
+        var resumed = Objects.requireNonNull(stored().named(name)).describe(pair.now());
+        assertFalse(resumed.needsResync());
+        assertEquals(1, resumed.changes());
+    }
+
+    private long serialOf(long lease) {
+        var rows = ChangedKeyspace.forDryRun(pair.tables, pair.leader.catalog(), pair.now());
+        return Objects.requireNonNull(LeaseRow.find(rows, lease)).serial();
+    }
+
+    private static List<Bytes> keys(int count, int keyBytes) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> Bytes.utf8(("a/%0" + (keyBytes - 2) + "d").formatted(i))).toList();
+    }
+
+    private void createOthers(int count) {
+        for (int i = 1; i <= count; i++)
+            pair.write(new FeedEdit.Create("f" + i, bytes("a/"))).orThrow();
+    }
+
+    @Test
+    void keysThatExpireTogetherAreCopiedInSeveralEntries() {
+        var keys = keys(Limits.DUE_KEYS_MAX, 4_000);
+        for (var key : keys)
+            pair.write(new Command.Put(key, Bytes.EMPTY, new Expiry.In(1_000))).orThrow();
+        create(Feed.DEFAULT_BYTES_MAX, "a/");
+        createOthers(31);
+        while (pair.tables.expiredKeys(pair.now().elapsedMillis(), keys.size()).size() < keys
+                .size())
+            put("other", 1);
+
+        pair.append(entry -> entry.removeDue(keys));
+        assertTrue(stored().backlogBytes() < 2 * NodeLimits.ENTRY_WORK_BYTES);
+        pair.pass(Duration.ZERO);
+        assertEquals(keys.size(), backlog().size());
+    }
+
     @Test
     void elementsOfACollectionAreNotCopied_andDoNotCountForThatLimit() {
         create(Feed.DEFAULT_BYTES_MAX, "a/");
-        for (int i = 1; i < 32; i++)
-            pair.write(new FeedEdit.Create("f" + i, bytes("a/"))).orThrow();
+        createOthers(31);
         for (int i = 0; i < 30; i++)
             call("HSET a/hash field" + i + " " + "v".repeat(40));
 

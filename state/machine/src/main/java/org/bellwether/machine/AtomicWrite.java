@@ -175,8 +175,7 @@ final class AtomicWrite implements Draft {
         execution.reportTakesTo(null);
         keyspace.limitChanges(rowsBefore + limits.rowsMax(),
                 rowBytesBefore + limits.rowBytesMax());
-        // A lease must be able to end, and its keys are limited.
-        if (!(command instanceof LeaseEdit)) keyspace.feeds().limitCopies(limits.rowBytesMax());
+        keyspace.feeds().limitCopies(limits.rowBytesMax());
         keyspace.fence().beginWrite();
         try {
             var outcome = dispatch(command, runner);

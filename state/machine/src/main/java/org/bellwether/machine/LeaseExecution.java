@@ -129,13 +129,23 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
         // Without the lease, no key moves into the gap of another one.
         keys.apply(new Mutation.DropLease(lease.id()));
         boolean hasChanged = false;
-        for (var key : attached) {
+        for (int i = 0; i < attached.size(); i++) {
             long touched = keyspace.touchedBytes();
-            hasChanged |= keys.apply(removal.apply(key));
+            if (keys.apply(removal.apply(attached.get(i))) && !hasChanged) {
+                hasChanged = true;
+                giveUpFeedsBeyondLimit(attached.subList(i + 1, attached.size()));
+            }
             work.add(KEY_STEPS);
             work.addBytes(keyspace.touchedBytes() - touched);
         }
         if (hasChanged) keys.advance();
+    }
+
+    /// A lease must be able to end, so feeds lose this revision if its copies are too large. The first
+    /// key must be deleted already, because a consumer can acknowledge only a revision that exists.
+    private void giveUpFeedsBeyondLimit(List<Location> remaining) {
+        for (var name : keyspace.feeds().beyondLimitWithout(remaining))
+            keys.apply(new Mutation.GiveUpFeed(name));
     }
 
     private static Result leased(LeaseRow lease, List<Bytes> itsKeys) {

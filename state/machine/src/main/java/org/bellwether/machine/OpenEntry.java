@@ -263,7 +263,7 @@ public final class OpenEntry {
         begin();
         isTick = true;
         rowKeys.forEach(this::prolongOverdueOutcome);
-        execution.removeDue(keyspace.fittingInHistory(rowKeys));
+        execution.removeDue(keyspace.feeds().fittingInEntry(keyspace.fittingInHistory(rowKeys)));
     }
 
     /// Estimates the work of removing what the writes have left to expire; after [#removeDue], the

@@ -51,6 +51,11 @@ public record FeedState(int id, FeedEdit.Create definition, boolean isDeleted,
         return false;
     }
 
+    /// Whether it keeps a change of a key at a revision that is not over yet.
+    public boolean records(Bytes key, Revision at) {
+        return at.compareTo(goneThrough) > 0 && selects(key);
+    }
+
     /// Whether all of its keys have one of these prefixes.
     public boolean isWithin(List<Bytes> prefixes) {
         return definition.prefixes().stream()

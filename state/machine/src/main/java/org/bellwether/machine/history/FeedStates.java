@@ -33,11 +33,11 @@ public record FeedStates(List<FeedState> all) {
         return null;
     }
 
-    /// Returns the number of feeds that record the changes of a key.
-    public int countSelecting(Bytes key) {
+    /// Returns the number of feeds that record a change of a key at a revision.
+    public int countRecording(Bytes key, Revision at) {
         int count = 0;
         for (var feed : all)
-            if (feed.selects(key)) count++;
+            if (feed.records(key, at)) count++;
         return count;
     }
 

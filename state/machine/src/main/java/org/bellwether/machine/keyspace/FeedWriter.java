@@ -2,9 +2,11 @@ package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.FeedEdit;
 import org.bellwether.api.HistoryPosition;
@@ -14,6 +16,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.WatchEvent;
+import org.bellwether.contract.NodeLimits;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.ItemFields;
 import org.bellwether.machine.history.FeedBacklog;
@@ -21,6 +24,7 @@ import org.bellwether.machine.history.FeedState;
 import org.bellwether.machine.history.FeedStates;
 import org.bellwether.machine.history.RevisionGap;
 import org.bellwether.machine.rows.CollectionRow;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// depend on the size of a backlog.
 ///
 /// A feed drops no change and no new value to save memory. The leader [refuses][#limitCopies] a write
-/// whose copies would be too large.
+/// whose copies would be too large. For the end of a lease, it gives up [some feeds][#beyondLimitWithout].
 public final class FeedWriter {
     /// An entry deletes twice the pages that it adds, and this much more if it has changed a feed.
     private static final int TRIMMED_BYTES = 16 * 1024;
@@ -83,7 +87,60 @@ public final class FeedWriter {
         var catalog = keyspace.catalog();
         if (catalog.feeds.isEmpty() || catalog.databaseOf(rowKey) != 0) return 0;
         var key = catalog.keyOf(rowKey);
-        return key.isEmpty() || catalog.isTemporary(0, key) ? 0 : catalog.feeds.countSelecting(key);
+        return key.isEmpty() || catalog.isTemporary(0, key)
+                ? 0
+                : catalog.feeds.countRecording(key, keyspace.nextRevision());
+    }
+
+    /// Returns the feeds that must be given up, so that the running write can delete these keys within
+    /// its [limit][#limitCopies]. Those with the smallest copies stay.
+    public List<String> beyondLimitWithout(List<Location> keys) {
+        if (feeds().isEmpty()) return List.of();
+        var live = feeds().live();
+        var bytes = new long[live.size()];
+        for (var key : keys) {
+            long copy = removalBytes(keyspace.catalog().rowKey(key.database(), key.key()));
+            for (int i = 0; copy > 0 && i < bytes.length; i++)
+                if (live.get(i).records(key.key(), keyspace.nextRevision())) bytes[i] += copy;
+        }
+        var names = new ArrayList<String>();
+        long leftBytes = writeBytesMax - (copiedBytes - copiedBeforeWrite);
+        for (int i : IntStream.range(0, bytes.length).boxed()
+                .sorted(Comparator.comparingLong(each -> bytes[each])).toList()) {
+            leftBytes -= bytes[i];
+            if (bytes[i] > 0 && leftBytes < 0) names.add(live.get(i).name());
+        }
+        return names;
+    }
+
+    /// Returns the first of these due rows, as many as one entry should copy for feeds.
+    public List<Bytes> fittingInEntry(List<Bytes> rowKeys) {
+        if (feeds().isEmpty()) return rowKeys;
+        long bytes = 0;
+        for (int i = 0; i < rowKeys.size(); i++) {
+            if (bytes >= NodeLimits.ENTRY_WORK_BYTES) return rowKeys.subList(0, i);
+            var rowKey = Objects.requireNonNullElse(RowKeys.ownerOfTimer(rowKeys.get(i)),
+                    rowKeys.get(i));
+            bytes += countRecording(rowKey) * removalBytes(rowKey);
+        }
+        return rowKeys;
+    }
+
+    /// Returns the size of one copy of a key's deletion; 0 if no feed records it.
+    private long removalBytes(Bytes rowKey) {
+        var item = countRecording(rowKey) == 0 ? null : itemBefore(rowKey, keyspace.row(rowKey));
+        return item == null ? 0 : copyBytes(item.key(), item, null);
+    }
+
+    private static long copyBytes(Bytes key, @Nullable Item before, @Nullable Versioned after) {
+        return 2L * Limits.ITEM_OVERHEAD_BYTES + key.length() + traitBytes(before)
+                + valueBytes(after);
+    }
+
+    private static int traitBytes(@Nullable Item item) {
+        return item == null
+                ? 0
+                : item.traits().contentType().length() + item.traits().contentEncoding().length();
     }
 
     /// Called when the row of a key has changed.
@@ -93,14 +150,15 @@ public final class FeedWriter {
         int copies = before == null && after == null ? 0 : countRecording(rowKey);
         if (copies == 0) return;
         var key = keyspace.catalog().keyOf(rowKey);
-        copiedBytes += copies
-                * (2L * Limits.ITEM_OVERHEAD_BYTES + key.length() + valueBytes(after));
+        copiedBytes += copies * copyBytes(key, before, after);
         if (copiedBytes - copiedBeforeWrite > writeBytesMax) {
             throw new WorkLimitException("write", copiedBytes - copiedBeforeWrite, writeBytesMax,
                     "bytes for feeds");
         }
-        changes.soleBatch().add(keyspace.nextRevision(), key, before,
-                after == null ? null : Items.of(keyspace, key, after, Integer.MAX_VALUE));
+        // A large value is assembled only once it is known to fit.
+        var item = after == null ? null : Items.of(keyspace, key, after, Integer.MAX_VALUE);
+        copiedBytes += (long) copies * traitBytes(item);
+        changes.soleBatch().add(keyspace.nextRevision(), key, before, item);
     }
 
     /// The change of a collection has no value, although its row holds elements.
@@ -125,7 +183,9 @@ public final class FeedWriter {
     }
 
     public void giveUp(String name) {
-        edit(name, FeedState::givenUp);
+        edit(name, feed -> keyspace.hasOpenRevision()
+                ? feed.losing(keyspace.nextRevision())
+                : feed.givenUp());
     }
 
     public void acknowledge(String name, HistoryPosition position) {

@@ -155,7 +155,8 @@ public sealed interface Mutation {
     /// Moves the position of a feed, unless that is further already.
     record AcknowledgeFeed(String name, HistoryPosition position) implements Direct {}
 
-    /// Drops the backlog of a feed, because the cluster needs its space.
+    /// Drops the backlog of a feed, because the cluster needs its space. Within a command that has
+    /// changed a key, the feed also loses all changes of that revision.
     record GiveUpFeed(String name) implements Direct {}
 
     // Redelivery, from version 6 on.
