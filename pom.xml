@@ -92,6 +92,8 @@
     <jmh.version>1.37</jmh.version>
     <async.profiler.version>4.4</async.profiler.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <jetcd.version>0.8.7</jetcd.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
     <micrometer.version>1.18.1</micrometer.version>
     <!-- The version that Micrometer uses. -->
     <prometheus.version>1.10.0</prometheus.version>

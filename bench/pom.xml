@@ -31,6 +31,10 @@
       <groupId>org.bellwether</groupId>
       <artifactId>bellwether-etcd</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-client</artifactId>
+    </dependency>
     <!-- Warm-up, forks and statistics of benchmarks of single parts. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
@@ -42,6 +46,30 @@
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
       <version>${lettuce.version}</version>
+    </dependency>
+    <!-- The peers of the Java client. -->
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>${jetcd.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <version>${zookeeper.version}</version>
+    </dependency>
+    <!-- ZooKeeper's server needs these two, and its POM leaves them to the application. -->
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
+      <version>4.2.40</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+      <version>1.1.10.13</version>
+      <scope>runtime</scope>
     </dependency>
   </dependencies>
   <build>
@@ -76,17 +104,19 @@
               <outputDirectory>${project.build.directory}/jmh</outputDirectory>
             </configuration>
           </execution>
-          <!-- For bench/run. -->
+          <!-- For bench/run. The parent POM gives these libraries the Netty and Protobuf of bell.jar. -->
           <execution>
-            <id>lettuce</id>
+            <id>peers</id>
             <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>lettuce-core,reactor-core,reactive-streams,redis-authx-core,netty-resolver-dns,netty-codec-dns</includeArtifactIds>
-              <outputDirectory>${project.build.directory}/lettuce</outputDirectory>
+              <excludeGroupIds>org.bellwether,org.bouncycastle,org.rocksdb,software.amazon</excludeGroupIds>
+              <!-- A new version replaces the old file. -->
+              <stripVersion>true</stripVersion>
+              <outputDirectory>${project.build.directory}/peers</outputDirectory>
             </configuration>
           </execution>
         </executions>

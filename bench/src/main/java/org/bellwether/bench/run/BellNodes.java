@@ -155,6 +155,15 @@ final class BellNodes {
         return Duration.ofNanos(System.nanoTime() - began);
     }
 
+    /// Restarts the nodes that have exited, and makes the first one the leader.
+    ServerGroup restore(String name) {
+        for (int node = 0; node < 3; node++) {
+            if (!processes.get(node).isAlive()) restart(node);
+        }
+        transferTo(0);
+        return group(name, 0);
+    }
+
     /// Restarts one node after the other with another memory limit.
     ServerGroup restartAll(String limit) {
         memoryLimit = limit;

@@ -78,6 +78,7 @@ public final class BenchRun {
             case JOBS -> ApplicationComparison.measure(options, launcher, page);
             case DISKS -> QuickComparison.measureDisks(options, page);
             case GRPC -> GrpcComparison.measure(options, launcher, page);
+            case JAVA -> JavaClientComparison.measure(options, launcher, page);
             case IMPORT -> ImportBench.measure(options, launcher, page);
             case BACKLOG -> BacklogBench.measure(options, launcher, page);
             case ZONES -> ApplicationComparison.measureAcrossZones(options, launcher, page);

@@ -8,17 +8,11 @@ import io.lettuce.core.SetArgs;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.IntConsumer;
-import java.util.stream.DoubleStream;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A web process whose virtual threads share one connection of Lettuce. Its keys and requests are
@@ -26,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// in the commands of other threads.
 final class LettuceWebProcess {
     private static final int AT_ONCE = 100;
+    private static final VirtualClients THREADS = new VirtualClients(AT_ONCE);
     private static final int SESSIONS = 10_000;
     private static final int PAGES = 1_000;
     private static final int VALUE_BYTES = 1_000;
@@ -60,7 +55,7 @@ final class LettuceWebProcess {
             client.setOptions(options.build());
             var web = new LettuceWebProcess(client.connect().sync());
             web.fill();
-            var speed = web.measure(time);
+            var speed = THREADS.repeat(time, _ -> web.serveRequest());
             web.checkAndDeleteJobs();
             return speed;
         }
@@ -68,32 +63,13 @@ final class LettuceWebProcess {
 
     private void fill() {
         if (redis.exists("web:filled") == 1) return;
-        runAtOnce(thread -> {
+        THREADS.runOnEach(thread -> {
             for (int i = thread; i < SESSIONS; i += AT_ONCE)
                 store("web:session:" + i);
             for (int i = thread; i < PAGES; i += AT_ONCE)
                 store("web:page:" + i);
         });
         redis.set("web:filled", "yes", SetArgs.Builder.ex(TTL.dividedBy(2)));
-    }
-
-    private Load.Speed measure(Duration time) {
-        var millis = new double[AT_ONCE][];
-        long began = System.nanoTime();
-        runAtOnce(thread -> millis[thread] = serveUntil(began + time.toNanos()));
-        return new Dialogue.Timings(Duration.ofNanos(System.nanoTime() - began), List.of(millis))
-                .speed(1);
-    }
-
-    /// Returns the latencies in milliseconds.
-    private double[] serveUntil(long deadlineNanos) {
-        var millis = DoubleStream.builder();
-        do {
-            long sent = System.nanoTime();
-            serveRequest();
-            millis.add((System.nanoTime() - sent) / 1e6);
-        } while (System.nanoTime() - deadlineNanos < 0);
-        return millis.build().toArray();
     }
 
     private void serveRequest() {
@@ -146,14 +122,6 @@ final class LettuceWebProcess {
     private static void expect(String command, @Nullable Object reply, @Nullable Object expected) {
         if (!Objects.equals(reply, expected))
             throw new IllegalStateException(command + " returned " + reply + ", not " + expected);
-    }
-
-    private static void runAtOnce(IntConsumer work) {
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            CompletableFuture.allOf(IntStream.range(0, AT_ONCE)
-                    .mapToObj(i -> CompletableFuture.runAsync(() -> work.accept(i), threads))
-                    .toArray(CompletableFuture<?>[]::new)).join();
-        }
     }
 
     private static int random(int bound) {

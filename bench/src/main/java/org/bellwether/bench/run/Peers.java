@@ -1,20 +1,27 @@
 package org.bellwether.bench.run;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 import org.jspecify.annotations.Nullable;
 
 /// Starts three servers of each system that Bellwether is compared with.
 final class Peers {
     private static final Duration START_MAX = Duration.ofMinutes(1);
+    private static final Duration REPORT_MAX = Duration.ofSeconds(2);
     private static final String HOST = "127.0.0.1";
 
     private final Launcher launcher;
@@ -123,34 +130,70 @@ final class Peers {
     }
 
     ServerGroup etcd(String name) {
+        return etcdCluster(name).restore();
+    }
+
+    PeerCluster etcdCluster(String name) {
         int client = launcher.newPorts();
         int peer = launcher.newPorts();
+        var directory = launcher.newDirectory();
         var cluster = IntStream.range(0, 3).mapToObj(i -> "e" + i + "=" + url(peer + i))
                 .collect(Collectors.joining(","));
-        var nodes = IntStream.range(0, 3)
-                .mapToObj(i -> launcher.start("etcd", "--name", "e" + i, "--data-dir",
-                        launcher.newDirectory(), "--listen-client-urls", url(client + i),
+        return new PeerCluster(name, client, false,
+                i -> launcher.start("etcd", "--name", "e" + i, "--data-dir",
+                        directory.resolve("e" + i), "--listen-client-urls", url(client + i),
                         "--advertise-client-urls", url(client + i), "--listen-peer-urls",
                         url(peer + i), "--initial-advertise-peer-urls", url(peer + i),
-                        "--initial-cluster", cluster))
-                .toList();
-        int leader = leaderAmong(name, nodes, "became leader");
-        Polling.await(name, START_MAX,
-                () -> nodes.get(leader).output().contains("ready to serve client requests"));
-        return new ServerGroup(name, client + leader, leaderFirst(nodes, leader), false);
+                        "--initial-cluster", cluster),
+                new PeerCluster.Probe(port -> () -> metricsOf(port), "\netcd_server_has_leader 1",
+                        "\netcd_server_is_leader 1"));
+    }
+
+    private static String metricsOf(int port) throws IOException {
+        var connection = URI.create(url(port) + "/metrics").toURL().openConnection(Proxy.NO_PROXY);
+        connection.setReadTimeout((int) REPORT_MAX.toMillis());
+        try (var in = connection.getInputStream()) {
+            return new String(in.readAllBytes(), UTF_8);
+        }
+    }
+
+    /// The times are those of ZooKeeper's sample configuration. Its admin server would need Jetty.
+    PeerCluster zooKeeper(String name) throws IOException {
+        int client = launcher.newPorts();
+        int peer = launcher.newPorts();
+        int election = launcher.newPorts();
+        var members = IntStream.range(0, 3)
+                .mapToObj(i -> "server.%d=%s:%d:%d".formatted(i + 1, HOST, peer + i, election + i))
+                .collect(Collectors.joining("\n"));
+        var configs = new ArrayList<Path>();
+        for (int i = 0; i < 3; i++) {
+            var directory = launcher.newDirectory();
+            Files.writeString(directory.resolve("myid"), Integer.toString(i + 1));
+            configs.add(Files.writeString(directory.resolve("zoo.cfg"), """
+                    tickTime=2000
+                    initLimit=10
+                    syncLimit=5
+                    admin.enableServer=false
+                    dataDir=%s
+                    clientPortAddress=%s
+                    clientPort=%d
+                    %s
+                    """.formatted(directory, HOST, client + i, members)));
+        }
+        return new PeerCluster(name, client, true,
+                i -> launcher.start(java(), QuorumPeerMain.class.getName(), configs.get(i)),
+                new PeerCluster.Probe(port -> () -> summaryOf(port), "Mode: ", "Mode: leader"));
+    }
+
+    private static String summaryOf(int port) throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout((int) REPORT_MAX.toMillis());
+            socket.getOutputStream().write("srvr".getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
     }
 
     static String url(int port) {
         return "http://" + HOST + ":" + port;
-    }
-
-    private static int leaderAmong(String name, List<Launcher.Program> nodes, String logLine) {
-        Predicate<Launcher.Program> leads = node -> node.output().contains(logLine);
-        Polling.await("a leader of " + name, START_MAX, () -> nodes.stream().anyMatch(leads));
-        return nodes.indexOf(nodes.stream().filter(leads).findFirst().orElseThrow());
-    }
-
-    private static List<Process> leaderFirst(List<Launcher.Program> nodes, int leader) {
-        return IntStream.range(0, 3).mapToObj(i -> nodes.get((leader + i) % 3).process()).toList();
     }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param home    the checkout that is measured
 /// @param against the commit or checkout of `--compare`; null in any other run
+/// @param withPeers whether the part `java` also measures etcd and ZooKeeper
 /// @param loads   empty in a run of parts
 /// @param sweep   the cases of `--sweep`; empty in any other run
 /// @param setting the name and value of a cluster setting for this checkout; empty for none
@@ -25,19 +26,21 @@ import org.jspecify.annotations.Nullable;
 /// @param keys    in the parts with much data
 /// @param dir     for the data of all servers, on the disk to be measured
 /// @param out     gets the page and the chart
-record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<String> loads,
+record RunOptions(Path home, @Nullable String against, Set<Part> parts, boolean withPeers,
+        List<String> loads,
         List<SweepCase> sweep, List<String> setting, DiskModel disks, String memoryLimit,
         int rounds, Duration turn,
         int keys, Path dir, Path out) {
     static final String USAGE = """
-            bench/run [--only PART,...] [--rounds 5] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
+            bench/run [--only PART,...] [--rounds 5] [--seconds 2] [--keys 10000000] [--peers yes] [--dir DIR] [--out DIR]
 
-            Builds this checkout and measures it beside the peers on the PATH, in about 90 minutes. The parts are
+            Builds this checkout and measures it beside the peers on the PATH, in about 95 minutes. The parts are
             %s.
             Each part replaces its own sections of RESULTS.md and keeps the others. A whole run writes to bench,
             and one with --only to bench/target. To continue a run, use --only with --out bench.
             --rounds and --seconds are for the main figures; the others get about half of each.
             --keys is for the part backlog; import copies a fifth of them.
+            With --peers no, the part java measures only Bellwether's client.
             The servers' data is in --dir, by default data/bench. Their logs stay there, one file for each part.
             It needs Linux, cc, openssl, redis-benchmark, and redis-server with TLS. Optional: valkey-server,
             etcd, strace, and node with npm for BullMQ and ioredis.
@@ -68,7 +71,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             .formatted(Part.names(List.of(Part.values())), CommitComparison.USUAL_LOADS);
 
     enum Part {
-        JOBS, DISKS, ZONES, FAILOVER, SLOWDISK, REDIS, SWEEP, GRPC, IMPORT, BACKLOG;
+        JOBS, DISKS, ZONES, FAILOVER, SLOWDISK, REDIS, SWEEP, GRPC, JAVA, IMPORT, BACKLOG;
 
         /// Returns the value of `--only` for these parts.
         static String names(List<Part> parts) {
@@ -90,7 +93,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
     /// @throws IllegalArgumentException with a message for the user
     static RunOptions parse(Path home, List<String> arguments) throws IOException {
         boolean compares = arguments.contains("--compare") || arguments.contains("--loads");
-        var ofThisMode = compares ? "loads|disk|memory-limit" : "only|out";
+        var ofThisMode = compares ? "loads|disk|memory-limit" : "only|out|peers";
         if (arguments.contains("--compare")) ofThisMode += "|compare|setting";
         var known = arguments.contains("--sweep")
                 ? "sweep|memory-limit"
@@ -110,6 +113,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
         var only = given.get("--only");
         var sweep = given.get("--sweep");
         return new RunOptions(home, against, only == null ? EnumSet.allOf(Part.class) : parts(only),
+                withPeers(given.getOrDefault("--peers", "yes")),
                 compares
                         ? loads(given.getOrDefault("--loads", CommitComparison.USUAL_LOADS))
                         : List.of(),
@@ -121,6 +125,11 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
                 number(given, "--keys", compares ? RedisLoads.KEYS : 10_000_000),
                 directory(given, "--dir", home.resolve("data/bench")),
                 directory(given, "--out", home.resolve(only == null ? "bench" : "bench/target")));
+    }
+
+    private static boolean withPeers(String answer) {
+        if (answer.matches("yes|no")) return answer.equals("yes");
+        throw new IllegalArgumentException("--peers takes yes or no, not " + answer);
     }
 
     private static List<String> loads(String names) {

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Gives loads to systems in turns, so that a change in the machine's speed meets all of them alike.
 /// Each round begins with another system.
@@ -27,6 +28,17 @@ final class Turns {
     private final Map<Turn, Schedule> schedules = new LinkedHashMap<>();
     private final Map<Turn, List<Sample>> samples = new HashMap<>();
     private final Map<Turn, Double> lastRates = new HashMap<>();
+    private final @Nullable Duration commonWarmUp;
+
+    /// Warms up each system for as long as its servers need.
+    Turns() {
+        this(null);
+    }
+
+    /// @param commonWarmUp the time of the warm-up for each system
+    Turns(@Nullable Duration commonWarmUp) {
+        this.commonWarmUp = commonWarmUp;
+    }
 
     /// How often, and for how long, a system gets a load.
     record Schedule(int rounds, Duration turn) {
@@ -41,8 +53,9 @@ final class Turns {
     /// @param micros         CPU time of all servers for one request
     /// @param loopMicros     the part of the leader's event loop or main thread
     /// @param compilerMicros the part of the JIT compilers
+    /// @param clientMicros   CPU time of this JVM for one request
     record Sample(double perSecond, double p99Millis, double micros, double loopMicros,
-            double compilerMicros) {
+            double compilerMicros, double clientMicros) {
         double microsWithoutCompilers() {
             return micros - compilerMicros;
         }
@@ -81,6 +94,7 @@ final class Turns {
                 ? WARM_UP_PER_SERVING_JVM.multipliedBy(servers.ports().size())
                         .plus(WARM_UP_PER_LOAD.multipliedBy(own.size()))
                 : NATIVE_WARM_UP;
+        if (commonWarmUp != null) time = commonWarmUp;
         // Without a known throughput, a slow load can take most of that time.
         for (var turn : own)
             measure(turn, FIRST_TURN);
@@ -114,7 +128,9 @@ final class Turns {
         var compilersBefore = servers.compilerTimes();
         var processorBefore = servers.processorTime();
         var loopBefore = servers.loopTime();
+        var clientBefore = ownProcessorTime();
         var speed = load.generator().run(servers, time, requests);
+        var clientTime = ownProcessorTime().minus(clientBefore);
         servers.awaitQuiet();
         long compilerNanos = servers.compilerTimes().entrySet().stream()
                 .mapToLong(each -> each.getValue()
@@ -124,7 +140,12 @@ final class Turns {
         return new Sample(speed.perSecond(), speed.p99Millis(),
                 servers.processorTime().minus(processorBefore).toNanos() / 1e3 / speed.requests(),
                 servers.loopTime().minus(loopBefore).toNanos() / 1e3 / speed.requests(),
-                compilerNanos / 1e3 / speed.requests());
+                compilerNanos / 1e3 / speed.requests(),
+                clientTime.toNanos() / 1e3 / speed.requests());
+    }
+
+    private static Duration ownProcessorTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     }
 
     /// Returns NaN if the system did not get this load.
