@@ -201,7 +201,8 @@ public final class Listings {
         /// Null while a request uses it.
         private @Nullable Parked parked;
         private boolean hasCollections;
-        private boolean closed;
+        /// The background thread reads it too.
+        private volatile boolean closed;
 
         Open(Bytes prefix, KeyView view) {
             this.prefix = prefix;
@@ -277,13 +278,25 @@ public final class Listings {
             reading++;
             pages++;
             parked = null;
-            background.read(page, task::get, answer -> {
+            background.read(page, () -> unlessEnded(task), answer -> {
                 pageEnded();
                 if (waiting.remove(page)) answer.run();
             }, why -> {
                 pageEnded();
                 page.fail(why);
             });
+        }
+
+        /// A client may leave while its page waits or is read. Its closed view is then no failure of
+        /// the node, and [#end] has answered the caller.
+        private Runnable unlessEnded(Supplier<Runnable> task) {
+            try {
+                if (!closed) return task.get();
+            } catch (IllegalStateException failure) {
+                if (!closed) throw failure;
+            }
+            return () -> {
+            };
         }
 
         private void pageEnded() {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -52,12 +54,22 @@ class ListingsTest {
     private final Deque<Runnable> background = new ArrayDeque<>();
     private final MemoryStorage tables = new MemoryStorage();
     private boolean congested;
+    private final List<String> viewCalls = new ArrayList<>();
     private final Listings listings = new Listings(
-            () -> new KeyView(tables.view(), Catalog.read(1, tables::get)), _ -> congested,
+            () -> new KeyView(recorded(tables.view()), Catalog.read(1, tables::get)),
+            _ -> congested,
             new BackgroundThread(background::add, loop, new PartContext(SELF,
                     new Membership(new ClusterId(new UUID(1, 2)), List.of(new Member(SELF, "n1",
                             true, new Address("m", 1), new Address("m", 2)))).bootstrapEntry())),
             loop);
+
+    private View recorded(View view) {
+        return (View) Proxy.newProxyInstance(View.class.getClassLoader(),
+                new Class<?>[]{View.class}, (_, method, arguments) -> {
+                    viewCalls.add(method.getName());
+                    return method.invoke(view, arguments);
+                });
+    }
 
     private void put(String key, int valueBytes, long expires) {
         var revision = new Revision(tables.revision().number() + 1);
@@ -299,5 +311,17 @@ class ListingsTest {
         runBackground();
         assertEquals(1, late.results);
         assertEquals(1, cut.results);
+    }
+
+    /// The closed view would throw, and the node would warn that it cannot read its data.
+    @Test
+    void waitingPageOfAnEndedListingIsNotRead() {
+        put("a", 1, Versioned.NEVER);
+        var listing = open();
+        read(listing, Bytes.EMPTY);
+        listing.close();
+        viewCalls.clear();
+        runBackground();
+        assertEquals(List.of(), viewCalls);
     }
 }
