@@ -150,12 +150,12 @@ public final class FaultyStorage extends ForwardingStorage {
     public boolean isCongested() {
         if (refusedCommit && checksUntilRecovery > 0 && --checksUntilRecovery == 0)
             commitFault = CommitFault.NONE;
-        return refusedCommit && commitFault != CommitFault.NONE;
+        return refusedCommit && commitFault != CommitFault.NONE || real.isCongested();
     }
 
     @Override
     public boolean isFull() {
-        return refusedCommit && commitFault == CommitFault.FULL;
+        return refusedCommit && commitFault == CommitFault.FULL || real.isFull();
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.bellwether.node.space;
 
 import java.time.Duration;
 import java.util.List;
+import org.bellwether.contract.NodeLimits;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.history.FeedStates;
 import org.bellwether.node.eviction.LogEnd;
@@ -12,20 +13,24 @@ import org.slf4j.LoggerFactory;
 /// Gives up the backlogs of feeds, the largest first, so that no write is refused for their sake. It
 /// lives for one term.
 ///
-/// A write that lacks space waits until enough of one backlog is gone, and then runs again. Two limits
+/// A write that lacks space waits until enough of one backlog is gone, and then runs again. Three limits
 /// act earlier. A disk frees the space of deleted rows only after a compaction, so backlogs may not
-/// exceed its free space. And they may take only half of `maxmemory` from keys that are evicted for them.
+/// exceed its free space. They may take only half of `maxmemory` from keys that are evicted for them.
+/// And deletes are never refused, so their copies must not use up the reserve of tables in memory.
 public final class FeedSpace {
     private static final Logger log = LoggerFactory.getLogger(FeedSpace.class);
     private static final long DISK_CHECK_NANOS = Duration.ofMillis(250).toNanos();
     /// Smaller backlogs are not worth a look at the disk.
     private static final long DISK_CHECK_BYTES_MIN = 1024 * 1024;
+    /// The voters report at their heartbeats whether they are full.
+    private static final long REPORTS_NANOS = Duration.ofMillis(300).toNanos();
 
     private final SpaceParts parts;
     private Need need = Need.NOTHING;
     /// The memory that the waiting write takes in the tables.
     private long neededBytes;
-    private long lastEntryIndex;
+    /// When the last entry that may have freed space was still to be applied.
+    private long freedNanos;
     private long diskCheckedNanos;
     /// Whether an entry could not be appended, so that the next write must not wait for another one.
     private boolean hasFailed;
@@ -44,13 +49,17 @@ public final class FeedSpace {
     FeedSpace(SpaceParts parts) {
         this.parts = parts;
         this.diskCheckedNanos = parts.loop().nanoTime();
+        this.freedNanos = diskCheckedNanos - REPORTS_NANOS;
     }
 
     /// Asks for space for the entry's last write, which would be refused. Returns false if no feed has any.
     boolean request(OpenEntry entry, boolean isOverMaxmemory) {
         var feeds = entry.feedsBefore();
         neededBytes = entry.rowBytes() + entry.bytes();
-        boolean hasAny = isOverMaxmemory ? feeds.backlogBytes() > 0 : feeds.hasPages();
+        // An entry that deletes the last pages frees their space only when it is applied.
+        boolean hasAny = isOverMaxmemory
+                ? feeds.backlogBytes() > 0
+                : feeds.hasPages() || parts.machine().catalog().feeds().hasPages();
         boolean isPossible = hasAny && !hasFailed;
         hasFailed = false;
         if (isPossible) need = isOverMaxmemory ? Need.LESS_DATA : Need.FEWER_ROWS;
@@ -62,18 +71,20 @@ public final class FeedSpace {
         return need != Need.NOTHING;
     }
 
-    /// Appends at most one entry, and returns whether writes may follow.
+    /// Appends at most one entry for each feed, and returns whether writes may follow.
     ///
     /// @param end must be open
     public boolean makeRoom(LogEnd end) {
         var feeds = end.layers().catalog().feeds();
         if (need == Need.NOTHING) {
-            var reason = feeds.isEmpty() ? null : whyTooLarge(feeds.backlogBytes());
-            if (reason != null) giveUpLargest(end, feeds, reason);
+            if (!feeds.isEmpty()) giveUpExcess(end);
             return true;
         }
-        if (parts.storage().appliedIndex() < lastEntryIndex) return false;
         long before = end.index();
+        if (parts.storage().appliedIndex() < before) {
+            if (parts.machine().catalog().feeds().hasPages()) freedNanos = parts.loop().nanoTime();
+            return false;
+        }
         // All later writes wait too, so the other dead pages are left to later entries.
         boolean hasEnough = need == Need.DELETED_PAGES && parts.hasRoom()
                 && parts.storage().roomBytes() >= neededBytes;
@@ -82,17 +93,42 @@ public final class FeedSpace {
         } else if (need != Need.DELETED_PAGES && feeds.backlogBytes() > 0) {
             giveUpLargest(end, feeds, "a write needs its space");
         } else {
-            need = Need.NOTHING;
-            return true;
+            if (!awaitsReports()) need = Need.NOTHING;
+            return need == Need.NOTHING;
         }
-        lastEntryIndex = end.index();
-        hasFailed = lastEntryIndex == before;
+        freedNanos = parts.loop().nanoTime();
+        hasFailed = end.index() == before;
         need = hasFailed || need == Need.LESS_DATA ? Need.NOTHING : Need.DELETED_PAGES;
         return need == Need.NOTHING;
     }
 
-    /// Returns null if backlogs of this size may stay.
-    private @Nullable String whyTooLarge(long bytes) {
+    /// Whether the write would be refused, or cost another backlog, because of outdated reports.
+    private boolean awaitsReports() {
+        return parts.storage().hasRoom() && !parts.hasRoom()
+                && parts.loop().nanoTime() - freedNanos < REPORTS_NANOS;
+    }
+
+    private void giveUpExcess(LogEnd end) {
+        for (long before = -1; end.index() > before && end.isOpen();) {
+            before = end.index();
+            var feeds = end.layers().catalog().feeds();
+            var reason = whyTooLarge(feeds);
+            if (reason != null) giveUpLargest(end, feeds, reason);
+        }
+    }
+
+    /// The tables stop growing while there are enough dead pages, because each entry deletes more than
+    /// it adds.
+    private boolean threatenReserve(FeedStates feeds) {
+        long roomBytes = parts.storage().roomBytes() - parts.unapplied().rowBytes();
+        return feeds.backlogBytes() > Math.max(0, roomBytes) && !parts.storage().hasRoom()
+                && feeds.deadBytes() < NodeLimits.ENTRY_WORK_BYTES;
+    }
+
+    /// Returns null if the backlogs may stay.
+    private @Nullable String whyTooLarge(FeedStates feeds) {
+        long bytes = feeds.backlogBytes();
+        if (threatenReserve(feeds)) return "backlogs take the memory that is reserved for deletes";
         if (bytes > parts.eviction().evictionBytes() / 2)
             return "backlogs take half of maxmemory";
         long nowNanos = parts.loop().nanoTime();

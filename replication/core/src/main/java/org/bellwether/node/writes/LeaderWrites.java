@@ -137,7 +137,8 @@ final class LeaderWrites implements WriteRole {
         boolean hasRoom = context.logHasRoom() && storage.hasRoom();
         if (!hasRoom && parts.cluster().expectsSuccessor(raft)) return;
         // While feeds have space to give up, only the execution of a write may refuse it.
-        if (!hasRoom && !parts.machine().catalog().feeds().hasPages()) {
+        if (!hasRoom && !parts.machine().catalog().feeds().hasPages()
+                && (executor == null || !executor.space.feeds.isRequested())) {
             new ReservedSpace(context).filter(inbox, write -> executor == null
                     || executor.space.mayBeOfWorker(write.command));
         }
