@@ -46,7 +46,7 @@ final class ValueLookup {
         if (slice.item().hasValue()) {
             done.accept(Bytes.wrap(Arrays.copyOfRange(slice.item().value().value().array(),
                     slice.from(), slice.to())));
-        } else if (given == null) {
+        } else if (given == null || store != null && !given.isOpen()) {
             readNewest(slice, done, refused);
         } else {
             given.readValue(slice, TIMEOUT, bytes -> {
@@ -63,7 +63,7 @@ final class ValueLookup {
         var modified = slice.item().value().modified();
         if (store == null) {
             done.accept(null);
-        } else if (newest != null && newest.revision().compareTo(modified) >= 0) {
+        } else if (newest != null && newest.isOpen() && newest.revision().compareTo(modified) >= 0) {
             newest.readValue(slice, TIMEOUT, done, refused);
         } else {
             closeNewest();
