@@ -46,10 +46,12 @@ final class ListingStream implements Reply.Stream {
         this.linesMax = request.hasLimit() ? read.limit() : Long.MAX_VALUE;
     }
 
-    /// Reads the first page before it answers, so that a refusal still gets its status.
+    /// Reads the first page before it answers, so that a refusal still gets its status. That page
+    /// waits behind those of other streams, so the default timeout of a request is too short for it.
     void open(Duration timeout, Consumer<Outcome> failed) {
         if (request.hasAllTypes()) listing.includeCollections();
-        readPage(read.range(), timeout, text -> {
+        boolean isChosen = exchange.target().hasParameter("timeout");
+        readPage(read.range(), isChosen ? timeout : PAGE_TIMEOUT, text -> {
             first = text;
             var reply = new Reply(HttpResponseStatus.OK, Reply.NDJSON, this).ofStoredData();
             exchange.answer(request.complete(reply, exchange, listing, () -> {
