@@ -41,7 +41,8 @@ class FeedSpaceTest {
     }
 
     @Test
-    void writeWaitsUntilTheLastDeadPagesHaveLeftTheTables(@TempDir Path directory) throws Exception {
+    void writeWaitsUntilTheLastDeadPagesHaveLeftTheTables(@TempDir Path directory)
+            throws Exception {
         try (var cluster = new VirtualCluster(directory, 1)) {
             var node = withSmallHeap(cluster);
             var key = Bytes.utf8("a/1");

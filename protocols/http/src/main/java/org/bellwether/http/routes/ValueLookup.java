@@ -63,7 +63,8 @@ final class ValueLookup {
         var modified = slice.item().value().modified();
         if (store == null) {
             done.accept(null);
-        } else if (newest != null && newest.isOpen() && newest.revision().compareTo(modified) >= 0) {
+        } else if (newest != null && newest.isOpen()
+                && newest.revision().compareTo(modified) >= 0) {
             newest.readValue(slice, TIMEOUT, done, refused);
         } else {
             closeNewest();
