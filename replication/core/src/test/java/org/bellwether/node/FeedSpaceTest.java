@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.Expiry;
 import org.bellwether.api.FeedEdit;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
 import org.bellwether.machine.history.FeedStates;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +51,8 @@ class FeedSpaceTest {
             var key = Bytes.utf8("a/1");
             write(node, new FeedEdit.Create("search", List.of(key)));
             write(node, new Command.Put(key, Bytes.wrap(new byte[400_000])));
+            write(node, new FeedEdit.Create("other", List.of(Bytes.utf8("c"))));
+            write(node, new Command.Put(Bytes.utf8("c"), key));
             for (int i = 0; node.ask(node.storage::hasRoom); i++)
                 write(node, new Command.Put(Bytes.utf8("b/" + i), Bytes.wrap(new byte[300_000])));
             write(node, new FeedEdit.Delete("search"));
@@ -59,6 +64,35 @@ class FeedSpaceTest {
             cluster.pass(Duration.ofMillis(50));
             disk.countDown();
             put.join().orThrow();
+            assertTrue(feedsOn(node).live().stream().noneMatch(
+                    feed -> feed.hasLostAfter(feed.acknowledged())));
+        }
+    }
+
+    /// Each expired key adds a page, so there is always something to give up.
+    @Test
+    void writeIsRefusedIfNoBacklogHelps_alsoWhileKeysExpire(@TempDir Path directory)
+            throws Exception {
+        try (var cluster = new VirtualCluster(directory, 3)) {
+            var leader = cluster.leader();
+            for (var name : List.of("first", "second"))
+                write(leader, new FeedEdit.Create(name, List.of(Bytes.EMPTY)));
+            write(leader,
+                    new Command.Batch(IntStream
+                            .range(1, 600).<Command.Single>mapToObj(
+                                    i -> new Command.Put(Bytes.utf8("k" + i), Bytes.EMPTY,
+                                            new Expiry.In(100L * i)))
+                            .toList()));
+            cluster.nodes().forEach(node -> node.storage.lacksRoom = true);
+            cluster.pass(Duration.ofSeconds(1));
+            leader.storage.lacksRoom = false;
+
+            var key = Bytes.utf8("k599");
+            var outcome = leader.store.write(new Command.Put(key, key), LocalCluster.TIMEOUT)
+                    .join();
+            assertTrue(outcome instanceof Outcome.Refused(Refusal.StorageFull _),
+                    outcome::toString);
+            write(leader, new Command.Delete(key));
         }
     }
 

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 public final class FeedSpace {
     private static final Logger log = LoggerFactory.getLogger(FeedSpace.class);
     private static final long DISK_CHECK_NANOS = Duration.ofMillis(250).toNanos();
-    /// Smaller backlogs are not worth a look at the disk.
-    private static final long DISK_CHECK_BYTES_MIN = 1024 * 1024;
+    /// Smaller backlogs are not worth a look at the disk, or a second wait.
+    private static final long SMALL_BYTES_MAX = 1024 * 1024;
     /// The voters report at their heartbeats whether they are full.
     private static final long REPORTS_NANOS = Duration.ofMillis(300).toNanos();
 
@@ -29,11 +29,14 @@ public final class FeedSpace {
     private Need need = Need.NOTHING;
     /// The memory that the waiting write takes in the tables.
     private long neededBytes;
-    /// When the last entry that may have freed space was still to be applied.
+    /// When the tables last had pages that were about to be deleted.
     private long freedNanos;
     private long diskCheckedNanos;
     /// Whether an entry could not be appended, so that the next write must not wait for another one.
     private boolean hasFailed;
+    /// Whether space has stayed short although pages were deleted. Deletes and expiry keep adding a few
+    /// pages, for which no write should wait again.
+    private boolean wasInVain;
 
     /// The space that a write waits for.
     private enum Need {
@@ -59,11 +62,19 @@ public final class FeedSpace {
         // An entry that deletes the last pages frees their space only when it is applied.
         boolean hasAny = isOverMaxmemory
                 ? feeds.backlogBytes() > 0
-                : feeds.hasPages() || parts.machine().catalog().feeds().hasPages();
+                : areWorthWaiting(feeds) || areWorthWaiting(appliedFeeds());
         boolean isPossible = hasAny && !hasFailed;
         hasFailed = false;
         if (isPossible) need = isOverMaxmemory ? Need.LESS_DATA : Need.FEWER_ROWS;
         return isPossible;
+    }
+
+    private boolean areWorthWaiting(FeedStates feeds) {
+        return feeds.backlogBytes() + feeds.deadBytes() > (wasInVain ? SMALL_BYTES_MAX : 0);
+    }
+
+    private FeedStates appliedFeeds() {
+        return parts.machine().catalog().feeds();
     }
 
     /// Whether a write waits for [#makeRoom].
@@ -76,30 +87,39 @@ public final class FeedSpace {
     /// @param end must be open
     public boolean makeRoom(LogEnd end) {
         var feeds = end.layers().catalog().feeds();
+        if (wasInVain && hasEnough()) wasInVain = false;
+        if (appliedFeeds().deadBytes() > 0) freedNanos = parts.loop().nanoTime();
         if (need == Need.NOTHING) {
             if (!feeds.isEmpty()) giveUpExcess(end);
             return true;
         }
         long before = end.index();
-        if (parts.storage().appliedIndex() < before) {
-            if (parts.machine().catalog().feeds().hasPages()) freedNanos = parts.loop().nanoTime();
-            return false;
-        }
+        if (parts.storage().appliedIndex() < before) return false;
+        boolean needsRows = need != Need.LESS_DATA;
         // All later writes wait too, so the other dead pages are left to later entries.
-        boolean hasEnough = need == Need.DELETED_PAGES && parts.hasRoom()
-                && parts.storage().roomBytes() >= neededBytes;
-        if (need != Need.LESS_DATA && feeds.deadBytes() > 0 && !hasEnough) {
+        if (needsRows && hasEnough()) {
+            need = Need.NOTHING;
+            return true;
+        }
+        if (needsRows && feeds.deadBytes() > 0) {
             end.remove(end.stamp(), List.of());
+        } else if (needsRows && awaitsReports()) {
+            return false;
         } else if (need != Need.DELETED_PAGES && feeds.backlogBytes() > 0) {
             giveUpLargest(end, feeds, "a write needs its space");
         } else {
-            if (!awaitsReports()) need = Need.NOTHING;
-            return need == Need.NOTHING;
+            wasInVain = needsRows;
+            need = Need.NOTHING;
+            return true;
         }
         freedNanos = parts.loop().nanoTime();
         hasFailed = end.index() == before;
-        need = hasFailed || need == Need.LESS_DATA ? Need.NOTHING : Need.DELETED_PAGES;
+        need = hasFailed || !needsRows ? Need.NOTHING : Need.DELETED_PAGES;
         return need == Need.NOTHING;
+    }
+
+    private boolean hasEnough() {
+        return parts.hasRoom() && parts.storage().roomBytes() >= neededBytes;
     }
 
     /// Whether the write would be refused, or cost another backlog, because of outdated reports.
@@ -132,7 +152,7 @@ public final class FeedSpace {
         if (bytes > parts.eviction().evictionBytes() / 2)
             return "backlogs take half of maxmemory";
         long nowNanos = parts.loop().nanoTime();
-        if (bytes < DISK_CHECK_BYTES_MIN || nowNanos - diskCheckedNanos < DISK_CHECK_NANOS)
+        if (bytes < SMALL_BYTES_MAX || nowNanos - diskCheckedNanos < DISK_CHECK_NANOS)
             return null;
         diskCheckedNanos = nowNanos;
         return bytes > parts.storage().space().freeBytes()
