@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// slot, the cluster keeps only the last number that has changed something, with its outcome. It
 /// runs no write with that number or a lower one.
 ///
-/// The client sends each number with a command only once. If the reply is lost, it *settles* the
-/// number: it sends it without a command, and gets either the stored outcome or [#NOT_RUN]. The
-/// second is stored too, so a first attempt that is still on its way is dropped. The client can then
-/// send the command under a new number.
+/// The client sends a number with its command until a node may have performed it. If that reply is
+/// lost, it *settles* the number: it sends it without a command, and gets either the stored outcome or
+/// [#NOT_RUN]. The second is stored too, so a first attempt that is still on its way is dropped. The
+/// client can then send the command under a new number.
 ///
 /// @param slot        names the user, the client and the slot
 /// @param untilMillis by the cluster's clock for durations. The slot is kept at least until then,

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// next attempts only settle that. If it has not run, it starts again with a new number. So no two
 /// attempts with the command can both take effect, and a refusal is final.
 ///
+/// An attempt that is said to have had no effect is repeated under its number. A proxy, or Java's HTTP
+/// client with `enableAllMethodRetry`, may have sent it twice, and reports only the second failure.
+///
 /// A command that can be repeated as it is, such as the renewal of a lease, has no number.
 final class OpenWrite extends OpenCall {
     private static final Outcome OTHER_CLUSTER = new Outcome.Unknown(
@@ -55,7 +58,7 @@ final class OpenWrite extends OpenCall {
             return new RemoteCall.OfWrite(ByteBuffer.allocate(0), timeoutMillis, Ack.QUORUM,
                     numbering);
         sentTo = target.cluster();
-        if (needsNumber) numbering = slots.take(target.elapsedMillis());
+        if (needsNumber && numbering == null) numbering = slots.take(target.elapsedMillis());
         return new RemoteCall.OfWrite(encoded(), timeoutMillis, ack, numbering);
     }
 
@@ -74,7 +77,7 @@ final class OpenWrite extends OpenCall {
         if (isSettling()) return onSettled(outcome);
         boolean isLate = outcome.equals(NumberedWrite.FORGOTTEN);
         if (!isLate && !outcome.isSafeToRetry()) return answer(outcome);
-        releaseSlot();
+        if (isLate) releaseSlot();
         noteFailure(isLate ? CLOCK_MOVED : outcome);
         return Next.ATTEMPT_AFTER_PAUSE;
     }

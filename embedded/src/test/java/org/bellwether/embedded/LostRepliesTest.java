@@ -34,6 +34,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
 import org.bellwether.client.Bellwether;
+import org.bellwether.client.connection.NodeHttp;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.NodeState;
 import org.bellwether.fields.RemoteRequest;
@@ -56,6 +57,8 @@ class LostRepliesTest {
     private final HttpServer proxy;
     private final Bellwether client;
     private final BlockingClient store;
+    /// Whether a fault ends with the answer of a node that is stopping.
+    private volatile boolean refuses;
 
     LostRepliesTest(@TempDir Path dir) throws IOException, NodeStartException {
         this.dir = dir;
@@ -88,6 +91,8 @@ class LostRepliesTest {
             var planned = body.length == 0 ? null : fault.getAndSet(null);
             if (planned != null) {
                 planned.accept(body);
+                exchange.getResponseHeaders().add(NodeHttp.NODE_HEADER, "n2");
+                if (refuses) exchange.sendResponseHeaders(503, -1);
                 return;
             }
             var response = toNode(body);
@@ -123,6 +128,14 @@ class LostRepliesTest {
         fault.set(this::toNode);
         assertTrue(store.delete("key"));
         assertNull(fault.get());
+        assertEquals(Optional.of("1"), store.get("counter"));
+    }
+
+    @Test
+    void aWriteRunsOnce_ifTheProxyRepeatsItAtANodeThatRefuses() {
+        refuses = true;
+        fault.set(this::toNode);
+        assertEquals(1, store.add("counter", 1));
         assertEquals(Optional.of("1"), store.get("counter"));
     }
 
