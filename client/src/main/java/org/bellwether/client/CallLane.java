@@ -31,6 +31,9 @@ final class CallLane {
     /// A request stays so long at a node that seems unhealthy. The time doubles with each move of a
     /// call, so that a large one gets through a slow network.
     private static final long STAY_NANOS = Duration.ofMillis(400).toNanos();
+    /// After this time, which doubles too, a request ends even if its node answers probes. These use
+    /// other connections, which a firewall may have spared, or a load balancer has given another node.
+    private static final long SILENCE_NANOS = Duration.ofSeconds(2).toNanos();
     private static final int DOUBLINGS_MAX = 7;
     /// A node answers a little after the timeout, and its outcome says more than the client knows.
     private static final long GRACE_NANOS = Duration.ofMillis(500).toNanos();
@@ -42,9 +45,19 @@ final class CallLane {
             "the client was closed");
 
     enum Purpose {
-        WRITES, READS,
+        WRITES,
+        /// Writes that are large or wait for all voters, so that they can take any time.
+        SLOW_WRITES, READS,
         /// Reads that wait for changes, so that a long silence is no sign of trouble.
-        WATCHES
+        WATCHES;
+
+        boolean writes() {
+            return this == WRITES || this == SLOW_WRITES;
+        }
+
+        boolean isQuick() {
+            return this == WRITES || this == READS;
+        }
     }
 
     /// A request under way.
@@ -104,7 +117,7 @@ final class CallLane {
     /// Returns null if the sender ends, because no call waits or no node answers.
     private synchronized @Nullable Flight takeOff() {
         long now = System.nanoTime();
-        var target = waiting.isEmpty() ? null : nodes.choose(purpose == Purpose.WRITES, now);
+        var target = waiting.isEmpty() ? null : nodes.choose(purpose.writes(), now);
         var calls = new ArrayList<OpenCall>();
         var attempts = new ArrayList<RemoteCall>();
         long bytes = 0;
@@ -206,8 +219,16 @@ final class CallLane {
         boolean isWanted = false;
         for (var call : flight.calls)
             isWanted |= !call.isAnswered() && !giveUpIfOverdue(call, now, silence);
-        long stay = STAY_NANOS << Math.min(flight.calls.getFirst().moves, DOUBLINGS_MAX);
-        if (!isWanted || age > stay && nodes.hasHealthierThan(node, now)) flight.sender.interrupt();
+        if (!isWanted || shouldMove(flight, now)) flight.sender.interrupt();
+    }
+
+    /// A node without a leader keeps a write, because only that node can say that it has not run.
+    private boolean shouldMove(Flight flight, long now) {
+        var node = flight.target.node();
+        long age = (now - flight.beganNanos) >> Math.min(flight.calls.getFirst().moves,
+                DOUBLINGS_MAX);
+        return age > STAY_NANOS && nodes.hasHealthierThan(node, now)
+                || age > SILENCE_NANOS && purpose.isQuick() && !nodes.isStale(node, now);
     }
 
     private static boolean giveUpIfOverdue(OpenCall call, long now, Outcome why) {

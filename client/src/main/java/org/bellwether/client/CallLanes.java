@@ -12,7 +12,6 @@ final class CallLanes {
     private static final int SMALL_WRITE_BYTES_MAX = 256 * 1024;
 
     private final CallLane writes;
-    /// Those that are large, or wait for all voters.
     private final CallLane slowWrites;
     /// Renewals of leases, above all, which must not wait behind other writes.
     private final CallLane repeatableWrites;
@@ -25,7 +24,7 @@ final class CallLanes {
     CallLanes(KnownNodes nodes, NodeLine line) {
         int many = RemoteRequest.CALLS_MAX;
         writes = new CallLane(nodes, line, Purpose.WRITES, many, 1);
-        slowWrites = new CallLane(nodes, line, Purpose.WRITES, 1, 16);
+        slowWrites = new CallLane(nodes, line, Purpose.SLOW_WRITES, 1, 16);
         repeatableWrites = new CallLane(nodes, line, Purpose.WRITES, many, 2);
         reads = new CallLane(nodes, line, Purpose.READS, many, 2);
         singleReads = new CallLane(nodes, line, Purpose.READS, 1, 32);

@@ -107,6 +107,10 @@ final class KnownNodes {
                 .anyMatch(other -> other.compareTo(own) < 0 && other != Health.LATE);
     }
 
+    synchronized boolean isStale(KnownNode node, long nowNanos) {
+        return healthOf(node, nowNanos) == Health.STALE;
+    }
+
     /// Returns null if some node answers.
     synchronized @Nullable Outcome whyUnavailable(long nowNanos) {
         if (nodes.values().stream().anyMatch(node -> healthOf(node, nowNanos) != Health.DOWN))

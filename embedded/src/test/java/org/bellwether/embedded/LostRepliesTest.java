@@ -174,6 +174,23 @@ class LostRepliesTest {
     }
 
     @Test
+    void callsLeaveASilentConnection_althoughProbesAreAnswered() {
+        var released = new CompletableFuture<Void>();
+        fault.set(toNodeWithoutReply(released));
+        assertEquals(1, store.add("counter", 1));
+        fault.set(toNodeWithoutReply(released));
+        assertEquals(Optional.of("1"), store.get("counter"));
+        released.complete(null);
+    }
+
+    private Consumer<byte[]> toNodeWithoutReply(CompletableFuture<Void> released) {
+        return body -> {
+            toNode(body);
+            released.join();
+        };
+    }
+
+    @Test
     void aWriteWithoutAnyReplyIsUnknownAtItsTimeout() {
         var released = new CompletableFuture<Void>();
         fault.set(_ -> released.join());
