@@ -16,6 +16,8 @@ final class CallLanes {
     /// Renewals of leases, above all, which must not wait behind other writes.
     private final CallLane repeatableWrites;
     private final CallLane reads;
+    /// These work without a quorum, so they must not wait behind reads that need one.
+    private final CallLane localReads;
     /// Ranges, transactions and others whose results can be large.
     private final CallLane singleReads;
     private final CallLane watches;
@@ -27,9 +29,11 @@ final class CallLanes {
         slowWrites = new CallLane(nodes, line, Purpose.SLOW_WRITES, 1, 16);
         repeatableWrites = new CallLane(nodes, line, Purpose.WRITES, many, 2);
         reads = new CallLane(nodes, line, Purpose.READS, many, 2);
+        localReads = new CallLane(nodes, line, Purpose.READS, many, 2);
         singleReads = new CallLane(nodes, line, Purpose.READS, 1, 32);
         watches = new CallLane(nodes, line, Purpose.WATCHES, 1, 4_096);
-        all = List.of(writes, slowWrites, repeatableWrites, reads, singleReads, watches);
+        all = List.of(writes, slowWrites, repeatableWrites, reads, localReads, singleReads,
+                watches);
     }
 
     void add(OpenCall call) {
@@ -38,7 +42,8 @@ final class CallLanes {
                 slowWrites;
             case OpenWrite it -> it.needsNumber ? writes : repeatableWrites;
             case OpenRead it when it.waitsForChanges -> watches;
-            case OpenRead it -> it.mayShare ? reads : singleReads;
+            case OpenRead it when !it.mayShare -> singleReads;
+            case OpenRead it -> it.isLocal ? localReads : reads;
         };
         lane.add(call);
     }

@@ -13,6 +13,9 @@ import org.bellwether.fields.RemoteRequest;
 
 /// A read, which can be sent again after any failure.
 final class OpenRead extends OpenCall {
+    /// Whether a node can answer it without a quorum, from writes that this client has seen.
+    final boolean isLocal;
+    /// Whether it may share a request. One that waits for an unseen write could hold up the others.
     final boolean mayShare;
     /// Whether a node holds the read until there is a change.
     final boolean waitsForChanges;
@@ -21,11 +24,15 @@ final class OpenRead extends OpenCall {
 
     OpenRead(Read read, Consistency asked, Duration timeout, ReadFloor floor) {
         super(ReadCodec.encode(read), timeout, floor);
-        this.mayShare = RemoteRequest.mayShare(read);
         this.waitsForChanges = read instanceof FeedRead.Next
                 || read instanceof ChangesRead changes && changes.after() != null;
         this.floorAtStart = floor.revision();
         this.consistency = floor.covering(asked);
+        this.isLocal = asked instanceof Consistency.Local
+                || asked instanceof Consistency.AtLeast(var least)
+                        && least.compareTo(floorAtStart) <= 0;
+        this.mayShare = RemoteRequest.mayShare(read) && (isLocal
+                || asked instanceof Consistency.Linearizable || asked instanceof Consistency.Lease);
     }
 
     @Override

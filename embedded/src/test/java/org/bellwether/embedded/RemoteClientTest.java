@@ -10,9 +10,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueClient;
+import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
+import org.bellwether.api.Read;
+import org.bellwether.api.Revision;
 import org.bellwether.client.Bellwether;
 import org.bellwether.client.ClientBuilder;
 import org.bellwether.server.directory.AccessFiles;
@@ -78,6 +83,22 @@ class RemoteClientTest extends KeyValueClientContract {
         assertFails("wrong user or password", builder().ca(ca).user("admin", "another password"));
         assertThrows(IllegalArgumentException.class,
                 builder().ca(ca.resolveSibling("missing.pem"))::connect);
+    }
+
+    @Test
+    void readsThatWaitForALaterRevisionHoldUpNoOthers() {
+        var timeout = Duration.ofMinutes(1);
+        try (var own = builder().ca(ca).user("admin", PASSWORD).connect()) {
+            var store = own.with(Consistency.LINEARIZABLE, timeout).blocking();
+            var far = new Consistency.AtLeast(
+                    new Revision(store.put("held-up", "no").number() + 1_000_000));
+            var waiting = new ArrayList<CompletableFuture<Outcome>>();
+            for (int i = 0; i < 8; i++) {
+                waiting.add(own.read(new Read.Get(Bytes.utf8("held-up")), far, timeout));
+                assertEquals(Optional.of("no"), store.get("held-up"));
+            }
+            assertTrue(waiting.stream().noneMatch(CompletableFuture::isDone));
+        }
     }
 
     @Test
