@@ -43,6 +43,7 @@ final class ClusterWatch implements AutoCloseable {
     private void run(KnownNodes.Probe probe) {
         var node = probe.node();
         try {
+            line.reloadCaIfDoubted();
             var uri = line.locate(node.address, probe.turn());
             nodes.onProbed(node, uri, line.probe(node.address, uri), System.nanoTime());
         } catch (NodeFailure failed) {

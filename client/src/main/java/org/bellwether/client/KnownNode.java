@@ -76,8 +76,11 @@ final class KnownNode {
     }
 
     void probeIfOlderThan(Duration age, long nowNanos) {
-        boolean isRefused = failure != null && !failure.isTemporary();
-        wantsProbe |= !isProbing && !isRefused && nowNanos - probedNanos >= age.toNanos();
+        wantsProbe |= !isProbing && !refusesLogin() && nowNanos - probedNanos >= age.toNanos();
+    }
+
+    boolean refusesLogin() {
+        return failure != null && failure.kind == NodeFailure.Kind.LOGIN_REFUSED;
     }
 
     /// Begins a probe if one is due.
@@ -92,9 +95,9 @@ final class KnownNode {
     private long interval() {
         if (failure == null)
             return probes < QUICK_PROBES ? SHORT_INTERVAL_NANOS : USUAL_INTERVAL_NANOS;
-        return failure.isTemporary()
-                ? SHORT_INTERVAL_NANOS << Math.min(recentFailures - 1, DOUBLINGS_MAX)
-                : REFUSED_INTERVAL_NANOS;
+        return refusesLogin()
+                ? REFUSED_INTERVAL_NANOS
+                : SHORT_INTERVAL_NANOS << Math.min(recentFailures - 1, DOUBLINGS_MAX);
     }
 
     /// The round trip follows a shorter one at once, and a longer one slowly, because most delays

@@ -117,7 +117,7 @@ final class KnownNodes {
             return null;
         var reasons = nodes.values().stream().map(KnownNode::problem)
                 .collect(Collectors.joining("; "));
-        return failures().anyMatch(failure -> failure.kind == NodeFailure.Kind.LOGIN_REFUSED)
+        return nodes.values().stream().anyMatch(KnownNode::refusesLogin)
                 ? new Outcome.Refused(new Refusal.Forbidden(reasons))
                 : new Outcome.Overloaded(Outcome.Busy.NOT_READY, reasons);
     }

@@ -27,7 +27,7 @@ final class NodeFailure extends Exception {
         this.kind = kind;
     }
 
-    /// Whether the client should ask again soon.
+    /// Whether it can end without a change by an operator.
     boolean isTemporary() {
         return kind == Kind.NO_REPLY || kind == Kind.UNAVAILABLE;
     }

@@ -16,11 +16,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLHandshakeException;
 import org.bellwether.api.Address;
 import org.bellwether.client.NodeFailure.Kind;
 import org.bellwether.client.connection.ClientTls;
@@ -43,6 +45,8 @@ final class NodeLine implements AutoCloseable {
     private final @Nullable Path caFile;
     private final @Nullable String authorization;
     private volatile Trust trust;
+    /// Whether a handshake has failed since the file of the CA was read.
+    private volatile boolean doubtsCa;
     private boolean isClosed;
 
     /// @param pem the content of the CA's file; empty without one
@@ -75,7 +79,11 @@ final class NodeLine implements AutoCloseable {
         return new Trust(pem, tls, NodeHttp.forManyRequests(tls, TIMEOUT));
     }
 
-    private synchronized void reloadCa() {
+    /// Reads the file of the CA again after a failed handshake, so it needs a platform thread. It must
+    /// not depend on a failed probe, because a probe can use a connection from before the new CA.
+    synchronized void reloadCaIfDoubted() {
+        if (!doubtsCa) return;
+        doubtsCa = false;
         try {
             var old = trust;
             var pem = readCa();
@@ -83,7 +91,7 @@ final class NodeLine implements AutoCloseable {
             trust = trustOf(pem);
             old.http.shutdown();
         } catch (IllegalArgumentException beingReplaced) {
-            // The next probe tries again.
+            // The next handshake fails too, and the file is read again.
         }
     }
 
@@ -102,15 +110,10 @@ final class NodeLine implements AutoCloseable {
         }
     }
 
-    /// Asks a node for its state. It may read a file, so it needs a platform thread.
+    /// Asks a node for its state.
     NodeState probe(Address node, URI uri) throws NodeFailure, InterruptedException {
-        try {
-            return send(node, HttpRequest.newBuilder(uri).timeout(TIMEOUT),
-                    body -> NodeState.decode(new FieldReader(body)));
-        } catch (NodeFailure failed) {
-            if (failed.kind == Kind.MISMATCH) reloadCa();
-            throw failed;
-        }
+        return send(node, HttpRequest.newBuilder(uri).timeout(TIMEOUT),
+                body -> NodeState.decode(new FieldReader(body)));
     }
 
     /// Sends calls, and waits for their outcomes until this thread is interrupted.
@@ -134,6 +137,7 @@ final class NodeLine implements AutoCloseable {
             if (response.statusCode() != 200) throw failureOf(node, response);
             return decode.apply(response.body());
         } catch (IOException broken) {
+            if (broken instanceof SSLHandshakeException) doubtsCa = true;
             throw failureOf(node, broken);
         } catch (RuntimeException malformed) {
             throw new NodeFailure(Kind.NO_REPLY, node, "gave no valid reply: " + malformed);
@@ -145,7 +149,7 @@ final class NodeLine implements AutoCloseable {
             return new NodeFailure(Kind.MISMATCH, node,
                     "does not use TLS; connect without a CA and a user");
         }
-        if (NodeHttp.isUntrusted(broken)) {
+        if (isAboutCertificate(broken)) {
             return new NodeFailure(Kind.MISMATCH, node,
                     "cannot prove that it belongs to the cluster"
                             + " (" + broken.getMessage()
@@ -156,6 +160,12 @@ final class NodeLine implements AutoCloseable {
         return new NodeFailure(Kind.NO_REPLY, node, broken instanceof HttpTimeoutException
                 ? "did not answer in time"
                 : "gave no HTTP reply (" + broken.getMessage() + ")");
+    }
+
+    /// A handshake also fails if the node ends meanwhile, or a proxy has no node for the connection.
+    private static boolean isAboutCertificate(@Nullable Throwable failure) {
+        return failure != null && (failure instanceof CertificateException
+                || isAboutCertificate(failure.getCause()));
     }
 
     /// A proxy may have passed the request on, whatever its status is.

@@ -207,6 +207,15 @@ class KnownNodesTest {
     }
 
     @Test
+    void nodesWithANewCaAreTriedAgainSoon() {
+        cluster.values().forEach(each -> each.failure = NodeFailure.Kind.MISMATCH);
+        pass(1);
+        cluster.values().forEach(each -> each.failure = null);
+        pass(300);
+        assertEquals("b", writer());
+    }
+
+    @Test
     void aWrongPasswordIsRefused_andTriedRarely() {
         node("a").failure = NodeFailure.Kind.LOGIN_REFUSED;
         for (int i = 0; i < 100; i++) {

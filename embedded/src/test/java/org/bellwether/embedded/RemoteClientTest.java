@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,6 +86,23 @@ class RemoteClientTest extends KeyValueClientContract {
         assertFails("wrong user or password", builder().ca(ca).user("admin", "another password"));
         assertThrows(IllegalArgumentException.class,
                 builder().ca(ca.resolveSibling("missing.pem"))::connect);
+    }
+
+    /// A port of a container does that while its node starts.
+    @Test
+    void aHandshakeThatIsCutOffIsTriedAgain() throws IOException {
+        try (var port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            port.setSoTimeout(Await.TIMEOUT_MILLIS);
+            var connecting = Thread.startVirtualThread(() -> assertThrows(OutcomeException.class,
+                    Bellwether.builder("127.0.0.1:" + port.getLocalPort()).ca(ca)
+                            .connectTimeout(Duration.ofMinutes(1))::connect));
+            for (int i = 0; i < 5; i++) {
+                try (var accepted = port.accept()) {
+                    assertTrue(accepted.getInputStream().read(new byte[4_096]) > 0);
+                }
+            }
+            connecting.interrupt();
+        }
     }
 
     @Test
