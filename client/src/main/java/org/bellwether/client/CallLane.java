@@ -156,7 +156,7 @@ final class CallLane {
             nodes.onReply(node, reply.node(), System.nanoTime());
             return reply.outcomes();
         } catch (NodeFailure failed) {
-            nodes.onFailure(node, failed);
+            nodes.onFailure(node, failed, System.nanoTime());
             failure = failed.outcome();
         } catch (InterruptedException moved) {
             failure = new Outcome.Unknown(node.address + " did not answer in time");

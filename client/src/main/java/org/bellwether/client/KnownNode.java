@@ -28,7 +28,7 @@ final class KnownNode {
         STALE,
         /// It has not answered a probe so far.
         LATE,
-        /// Its last request has failed, or it belongs to another cluster.
+        /// Its last request has failed, or it is no member of the cluster.
         DOWN
     }
 
@@ -49,6 +49,8 @@ final class KnownNode {
     /// Failed requests in a row, and in all.
     private int recentFailures;
     int failures;
+    /// Whether the cluster no longer lists it. It gets no probes, so it must not keep any request.
+    boolean isRemoved;
     private int probes;
     private long probedNanos;
     private boolean isProbing;
@@ -63,7 +65,7 @@ final class KnownNode {
 
     /// @param term the highest that a node of the cluster has reported
     Health health(@Nullable ClusterId cluster, long term, long nowNanos) {
-        if (state == null || !state.cluster().equals(cluster)) return Health.DOWN;
+        if (isRemoved || state == null || !state.cluster().equals(cluster)) return Health.DOWN;
         long silence = Math.min(nowNanos - probedNanos, nowNanos - heardNanos);
         if (isProbing && silence > PATIENCE_NANOS + 4 * roundTripNanos) return Health.LATE;
         boolean isDeposed = state.leads() && state.term() < term;

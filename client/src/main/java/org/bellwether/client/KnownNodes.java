@@ -181,8 +181,11 @@ final class KnownNodes {
         if (!state.cluster().equals(cluster)) return;
         note(state);
         // A node that lags may list removed members, or lack new ones.
-        if (healthOf(node, nowNanos) == Health.HEALTHY)
-            nodes.values().removeIf(it -> !it.isGiven && !state.members().contains(it.address));
+        if (healthOf(node, nowNanos) == Health.HEALTHY) {
+            for (var it : nodes.values())
+                it.isRemoved = !it.isGiven && !state.members().contains(it.address);
+            nodes.values().removeIf(it -> it.isRemoved);
+        }
         for (var address : state.members())
             nodes.computeIfAbsent(address, _ -> new KnownNode(address, false, random.nextInt()));
     }
@@ -200,6 +203,7 @@ final class KnownNodes {
     synchronized void onReply(KnownNode node, NodeState state, long nowNanos) {
         node.onReply(state, nowNanos);
         if (state.cluster().equals(cluster)) note(state);
+        if (healthOf(node, nowNanos) != Health.HEALTHY) probeAllSoon(nowNanos);
     }
 
     private void note(NodeState state) {
@@ -207,7 +211,9 @@ final class KnownNodes {
         revision = Math.max(revision, state.revision().number());
     }
 
-    synchronized void onFailure(KnownNode node, NodeFailure failure) {
+    /// The other nodes may be about to leave too, so the client asks them for the new members.
+    synchronized void onFailure(KnownNode node, NodeFailure failure, long nowNanos) {
         node.onFailure(failure);
+        probeAllSoon(nowNanos);
     }
 }

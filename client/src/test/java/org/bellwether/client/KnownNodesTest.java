@@ -183,6 +183,29 @@ class KnownNodesTest {
     }
 
     @Test
+    void theFirstNodeThatLeavesLeadsToTheNewMembers() {
+        pass(1_000);
+        var left = target(false).node();
+        cluster.put("d", new FakeNode());
+        cluster.remove(left.address.host());
+        nodes.onFailure(left, new NodeFailure(NodeFailure.Kind.NO_REPLY, left.address, "fails"),
+                now);
+        pass(100);
+        cluster.keySet().retainAll(List.of("d"));
+        pass(11_000);
+        assertEquals("d", writer());
+    }
+
+    @Test
+    void aRemovedNodeKeepsNoCalls() {
+        pass(1_000);
+        var removed = target(true).node();
+        cluster.remove("b");
+        answer(target(false).node());
+        assertTrue(nodes.hasHealthierThan(removed, now));
+    }
+
+    @Test
     void anotherClusterAtAGivenAddressGetsNoCallsWhileTheOwnOneAnswers() {
         pass(1_000);
         node("a").cluster = OTHER;
