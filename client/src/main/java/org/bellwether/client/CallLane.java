@@ -154,6 +154,8 @@ final class CallLane {
         try {
             var reply = line.perform(flight.target, flight.attempts);
             nodes.onReply(node, reply.node(), System.nanoTime());
+            if (!purpose.writes() && reply.outcomes().stream().anyMatch(CallLane::isFull))
+                nodes.onFull(node, System.nanoTime());
             return reply.outcomes();
         } catch (NodeFailure failed) {
             nodes.onFailure(node, failed, System.nanoTime());
@@ -163,6 +165,10 @@ final class CallLane {
             flight.calls.forEach(call -> call.moves++);
         }
         return Collections.nCopies(flight.calls.size(), failure);
+    }
+
+    private static boolean isFull(Outcome outcome) {
+        return outcome instanceof Outcome.Overloaded it && it.cause() == Outcome.Busy.FULL;
     }
 
     /// Answers the calls, or takes them back. Returns whether the next request must wait a moment.

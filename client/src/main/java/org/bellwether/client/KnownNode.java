@@ -16,6 +16,8 @@ final class KnownNode {
     private static final long SHORT_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
     /// Wrong passwords slow down the logins from the same machine.
     private static final long REFUSED_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
+    /// For so long, a node that had no room for a read gets no others.
+    private static final long FULL_NANOS = Duration.ofSeconds(1).toNanos();
     private static final int DOUBLINGS_MAX = 5;
     /// The first round trips include a handshake, a login and cold code.
     private static final int QUICK_PROBES = 4;
@@ -51,6 +53,7 @@ final class KnownNode {
     int failures;
     /// Whether the cluster no longer lists it. It gets no probes, so it must not keep any request.
     boolean isRemoved;
+    private @Nullable Long fullAtNanos;
     private int probes;
     private long probedNanos;
     private boolean isProbing;
@@ -70,6 +73,14 @@ final class KnownNode {
         if (isProbing && silence > PATIENCE_NANOS + 4 * roundTripNanos) return Health.LATE;
         boolean isDeposed = state.leads() && state.term() < term;
         return isDeposed || state.staleMillis() > STALE_MILLIS ? Health.STALE : Health.HEALTHY;
+    }
+
+    void onFull(long nowNanos) {
+        fullAtNanos = nowNanos;
+    }
+
+    boolean isFull(long nowNanos) {
+        return fullAtNanos != null && nowNanos - fullAtNanos < FULL_NANOS;
     }
 
     /// Returns 0 for a round trip below a millisecond, and one more for each doubling.

@@ -63,7 +63,9 @@ final class KnownNodes {
         long bestRank = Long.MAX_VALUE;
         for (var node : nodes.values()) {
             var health = healthOf(node, nowNanos);
-            long rank = health == Health.DOWN ? Long.MAX_VALUE : rank(node, health, isWrite);
+            long rank = health == Health.DOWN
+                    ? Long.MAX_VALUE
+                    : rank(node, health, isWrite, nowNanos);
             if (rank < bestRank) best = node;
             bestRank = Math.min(rank, bestRank);
         }
@@ -76,10 +78,10 @@ final class KnownNodes {
     }
 
     /// Returns a number whose digits are the criteria, the weightiest first. A lower one is better.
-    private long rank(KnownNode node, Health health, boolean isWrite) {
+    private long rank(KnownNode node, Health health, boolean isWrite, long nowNanos) {
         var state = Objects.requireNonNull(node.state);
-        int[] criteria = {penalty(health == Health.LATE), penalty(health == Health.STALE),
-                penalty(isWrite && !state.leads()),
+        int[] criteria = {penalty(health != Health.HEALTHY) + penalty(health == Health.LATE),
+                penalty(isWrite ? !state.leads() : node.isFull(nowNanos)),
                 // Without a leader, only a node with this client's last revision can answer it.
                 penalty(health != Health.HEALTHY && state.revision().number() < revision),
                 penalty(state.isStandby()), penalty(!zone.isEmpty() && !zone.equals(state.zone())),
@@ -204,6 +206,11 @@ final class KnownNodes {
         node.onReply(state, nowNanos);
         if (state.cluster().equals(cluster)) note(state);
         if (healthOf(node, nowNanos) != Health.HEALTHY) probeAllSoon(nowNanos);
+    }
+
+    /// Called if a node had no room for a read, which another one may have.
+    synchronized void onFull(KnownNode node, long nowNanos) {
+        node.onFull(nowNanos);
     }
 
     private void note(NodeState state) {

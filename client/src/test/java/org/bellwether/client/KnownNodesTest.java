@@ -135,6 +135,16 @@ class KnownNodesTest {
     }
 
     @Test
+    void readsAvoidAFullNodeForAMoment() {
+        pass(1_000);
+        var nearest = reader();
+        nodes.onFull(target(false).node(), now);
+        assertNotEquals(nearest, reader());
+        pass(1_000);
+        assertEquals(nearest, reader());
+    }
+
+    @Test
     void aHungLeaderLosesItsCallsWithinASecond() {
         pass(1_000);
         var hung = target(true).node();
