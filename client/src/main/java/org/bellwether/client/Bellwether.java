@@ -34,8 +34,8 @@ import org.bellwether.api.StoreRequest;
 /// outcome is [Outcome.Unknown] only at the timeout, or if the cluster was restored meanwhile. Calls
 /// that are open at the same time can take effect in any order.
 ///
-/// *Reads* with any consistency see this client's acknowledged writes, and all that its earlier reads
-/// have seen.
+/// *Reads* with any consistency see the writes of this client that were [applied][Outcome.Applied], and
+/// all that its earlier reads have seen.
 ///
 /// *Threads.* The callbacks of the futures run on virtual threads, so they may block. The client's own
 /// threads do not keep the JVM alive.

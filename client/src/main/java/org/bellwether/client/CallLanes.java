@@ -8,6 +8,8 @@ import org.bellwether.fields.RemoteRequest;
 
 /// Sorts calls into lanes. A reply waits for the slowest call of its request, so only calls that take
 /// about equally long share a lane. Safe for several threads.
+///
+/// The lanes with numbered writes must together carry fewer calls at a time than a client has slots.
 final class CallLanes {
     private static final int SMALL_WRITE_BYTES_MAX = 256 * 1024;
 

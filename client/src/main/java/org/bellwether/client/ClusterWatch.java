@@ -31,12 +31,21 @@ final class ClusterWatch implements AutoCloseable {
         try {
             while (true) {
                 onTick.run();
-                for (var probe : nodes.beginProbes(System.nanoTime()))
-                    threads.execute(() -> run(probe));
+                nodes.beginProbes(System.nanoTime()).forEach(this::begin);
                 Thread.sleep(TICK);
             }
         } catch (InterruptedException | RejectedExecutionException closed) {
             // The client is closed.
+        }
+    }
+
+    /// The process may be at its limit of threads for a moment, and all timeouts depend on this one.
+    private void begin(KnownNodes.Probe probe) {
+        try {
+            threads.execute(() -> run(probe));
+        } catch (OutOfMemoryError noThread) {
+            nodes.onProbeFailed(probe.node(), new NodeFailure(NodeFailure.Kind.UNAVAILABLE,
+                    probe.node().address, "cannot be probed: " + noThread.getMessage()));
         }
     }
 

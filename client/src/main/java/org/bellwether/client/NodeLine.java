@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLHandshakeException;
 import org.bellwether.api.Address;
@@ -112,16 +113,17 @@ final class NodeLine implements AutoCloseable {
 
     /// Asks a node for its state.
     NodeState probe(Address node, URI uri) throws NodeFailure, InterruptedException {
-        return send(node, HttpRequest.newBuilder(uri).timeout(TIMEOUT),
+        return send(node, () -> HttpRequest.newBuilder(uri).timeout(TIMEOUT),
                 body -> NodeState.decode(new FieldReader(body)));
     }
 
     /// Sends calls, and waits for their outcomes until this thread is interrupted.
     RemoteReply perform(KnownNodes.Target target, List<RemoteCall> calls)
             throws NodeFailure, InterruptedException {
-        var request = new RemoteRequest(target.cluster(), client, calls).encode();
+        var request = new RemoteRequest(target.cluster(), client, calls);
         return send(target.node().address,
-                HttpRequest.newBuilder(target.uri()).POST(BodyPublishers.ofByteArray(request)),
+                () -> HttpRequest.newBuilder(target.uri())
+                        .POST(BodyPublishers.ofByteArray(request.encode())),
                 body -> {
                     var reply = RemoteReply.decode(body);
                     if (reply.outcomes().size() == calls.size()) return reply;
@@ -129,18 +131,21 @@ final class NodeLine implements AutoCloseable {
                 });
     }
 
-    private <T> T send(Address node, HttpRequest.Builder request, Function<byte[], T> decode)
-            throws NodeFailure, InterruptedException {
-        if (authorization != null) request.header("Authorization", authorization);
+    /// Any other exception would end a sender or a probe for good. The application may survive that its
+    /// heap has no room for a large request or reply.
+    private <T> T send(Address node, Supplier<HttpRequest.Builder> encode,
+            Function<byte[], T> decode) throws NodeFailure, InterruptedException {
         try {
+            var request = encode.get();
+            if (authorization != null) request.header("Authorization", authorization);
             var response = trust.http.send(request.build(), BodyHandlers.ofByteArray());
             if (response.statusCode() != 200) throw failureOf(node, response);
             return decode.apply(response.body());
         } catch (IOException broken) {
             if (broken instanceof SSLHandshakeException) doubtsCa = true;
             throw failureOf(node, broken);
-        } catch (RuntimeException malformed) {
-            throw new NodeFailure(Kind.NO_REPLY, node, "gave no valid reply: " + malformed);
+        } catch (RuntimeException | OutOfMemoryError failed) {
+            throw new NodeFailure(Kind.NO_REPLY, node, "has no usable reply: " + failed);
         }
     }
 
