@@ -105,6 +105,7 @@ final class CallLane {
 
     // The senders.
 
+    @SuppressWarnings("ThreadPriorityCheck") // The yield only makes requests larger.
     private void sendWaiting() {
         for (var flight = takeOff(); flight != null; flight = takeOff()) {
             boolean pauses = land(flight, exchange(flight));

@@ -38,6 +38,7 @@ import org.bellwether.client.connection.NodeHttp;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.NodeState;
 import org.bellwether.fields.RemoteRequest;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,7 +53,7 @@ class LostRepliesTest {
             .proxy(HttpClient.Builder.NO_PROXY).build();
     private final List<EmbeddedNode> nodes = new CopyOnWriteArrayList<>();
     /// Takes the next request with calls in place of the node. Its connection is then closed.
-    private final AtomicReference<Consumer<byte[]>> fault = new AtomicReference<>();
+    private final AtomicReference<@Nullable Consumer<byte[]>> fault = new AtomicReference<>();
     private final Path dir;
     private final HttpServer proxy;
     private final Bellwether client;
