@@ -72,7 +72,7 @@ public final class TestCluster implements AutoCloseable {
     private final List<String> wrapper;
     /// Whether the cluster requires TLS and a login.
     private final boolean secure;
-    private final HttpClient http;
+    private volatile HttpClient http;
 
     /// The protocols that the nodes serve.
     private enum Service {
@@ -201,6 +201,13 @@ public final class TestCluster implements AutoCloseable {
                 peerRoutes, List.of());
     }
 
+    /// Like [#secureForFaults], with nodes of 512 MB, and room for more than the first three.
+    public static TestCluster smallAndSecure(UnaryOperator<Address> peerRoutes, Path dir, int room)
+            throws StartException {
+        return new TestCluster(dir, 3, room, Mode.USUAL, Service.SECURE_REDIS,
+                List.of("--memory-limit", "512m"), peerRoutes, List.of());
+    }
+
     private TestCluster(Path dir, int founding, int room, Mode mode, Service service,
             List<String> options) throws StartException {
         this(dir, founding, room, mode, service, options, UnaryOperator.identity(), List.of());
@@ -230,8 +237,7 @@ public final class TestCluster implements AutoCloseable {
                                     ? new RespAddresses(resp(node), respCluster(node))
                                     : RespAddresses.NONE));
         }
-        var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(mode.requestTimeout());
+        var client = newHttpClient();
         if (secure) {
             var initial = InitialSecurity.create(null, ADMIN_PASSWORD, true,
                     System.currentTimeMillis());
@@ -244,6 +250,18 @@ public final class TestCluster implements AutoCloseable {
         this.http = client.build();
         startAll();
         if (Boolean.getBoolean("bellwether.redeliver.all")) redeliverAll();
+    }
+
+    private HttpClient.Builder newHttpClient() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(mode.requestTimeout());
+    }
+
+    /// Trusts these CAs in its own requests from now on.
+    public void trust(String pem) {
+        var old = http;
+        http = ClientTls.trusting(pem).configure(newHttpClient()).build();
+        old.shutdown();
     }
 
     private void redeliverAll() {

@@ -1,7 +1,7 @@
 package org.bellwether.tests.soak;
 
 /// A user of the shared cluster. It checks its own guarantees, and fails with an [AssertionError].
-interface SoakApplication {
+public interface SoakApplication {
     /// Stores its first data, and starts its loops with [SoakRun#repeat].
     void start() throws Exception;
 

@@ -12,22 +12,25 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /// Runs the loops of the applications, counts their progress, and prints each violation at once.
-final class SoakRun implements AutoCloseable {
+public final class SoakRun implements AutoCloseable {
     /// The longest wait for anything. It covers several faults on a busy machine.
-    static final Duration TIMEOUT = Duration.ofMinutes(3);
+    public static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration RETRY = Duration.ofMillis(200);
     private static final int VIOLATIONS_MAX = 50;
 
     private final long seed;
+    private final Thread.Builder threads;
     private final long beganNanos = System.nanoTime();
     /// Commands that run in this process replace `System.out` meanwhile.
     private final PrintStream out = System.out;
@@ -38,28 +41,34 @@ final class SoakRun implements AutoCloseable {
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
 
     SoakRun(long seed) {
+        this(seed, Thread.ofPlatform().daemon());
+    }
+
+    /// @param threads for the loops
+    public SoakRun(long seed, Thread.Builder threads) {
         this.seed = seed;
+        this.threads = threads;
     }
 
     Duration elapsed() {
         return Duration.ofNanos(System.nanoTime() - beganNanos);
     }
 
-    Random randomFor(String name) {
+    public Random randomFor(String name) {
         return new Random(new SplittableRandom(seed + name.hashCode()).nextLong());
     }
 
     /// Closes a resource with the run.
-    <T extends AutoCloseable> T own(T resource) {
+    public <T extends AutoCloseable> T own(T resource) {
         resources.push(resource);
         return resource;
     }
 
     /// Repeats a step on a thread of its own until the run stops. It must succeed again and again.
-    void repeat(String name, Duration pause, ThrowingConsumer<Random> step) {
+    public void repeat(String name, Duration pause, ThrowingConsumer<Random> step) {
         var random = randomFor(name);
         counts.put(name, 0L);
-        loops.add(Thread.ofPlatform().daemon().name(name).start(() -> {
+        loops.add(threads.name(name).start(() -> {
             do {
                 check(name, () -> retry(() -> {
                     if (isStopped()) return;
@@ -68,6 +77,18 @@ final class SoakRun implements AutoCloseable {
                 }));
             } while (pause(pause));
         }));
+    }
+
+    /// Waits until each loop has completed so many more steps. A violation ends the wait, and fails.
+    public void awaitSteps(int more) {
+        var goals = new TreeMap<>(counts);
+        goals.replaceAll((_, count) -> count + more);
+        Await.within(TIMEOUT, () -> "steps of " + goals.keySet(), () -> {
+            assertTrue(violations.isEmpty(), "a loop has failed");
+            goals.entrySet()
+                    .removeIf(goal -> counts.getOrDefault(goal.getKey(), 0L) >= goal.getValue());
+            return goals.isEmpty();
+        });
     }
 
     /// Repeats a task until it ends without an [OutageException].
@@ -90,7 +111,7 @@ final class SoakRun implements AutoCloseable {
     }
 
     /// Extends a wait of the harness, which gives up after a minute, to [#TIMEOUT].
-    void awaitPatiently(Runnable wait) {
+    public void awaitPatiently(Runnable wait) {
         retry(() -> {
             try {
                 wait.run();
@@ -103,7 +124,7 @@ final class SoakRun implements AutoCloseable {
     }
 
     /// Records a failure of the task as a violation, and returns whether there was none.
-    boolean check(String name, Executable task) {
+    public boolean check(String name, Executable task) {
         try {
             task.execute();
             return true;
@@ -117,7 +138,7 @@ final class SoakRun implements AutoCloseable {
     }
 
     /// Returns false as soon as the run has stopped.
-    boolean pause(Duration time) {
+    public boolean pause(Duration time) {
         try {
             return !stopped.await(time.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException interrupted) {
@@ -130,15 +151,15 @@ final class SoakRun implements AutoCloseable {
         return stopped.getCount() == 0;
     }
 
-    void print(String line) {
-        out.printf("[soak %4d s] %s%n", elapsed().toSeconds(), line);
+    public void print(String line) {
+        out.printf("[%4d s] %s%n", elapsed().toSeconds(), line);
     }
 
-    void printProgress() {
+    public void printProgress() {
         print(violations.size() + " violations; steps " + counts);
     }
 
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         stopped.countDown();
         for (var loop : loops) {
             loop.join();
@@ -147,7 +168,7 @@ final class SoakRun implements AutoCloseable {
         }
     }
 
-    List<String> violations() {
+    public List<String> violations() {
         return List.copyOf(violations);
     }
 
