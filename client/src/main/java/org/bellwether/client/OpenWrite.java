@@ -10,6 +10,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.fields.CommandCodec;
 import org.bellwether.fields.RemoteCall;
+import org.bellwether.fields.RemoteReply;
 import org.jspecify.annotations.Nullable;
 
 /// A write, which runs exactly once as a [NumberedWrite].
@@ -71,6 +72,8 @@ final class OpenWrite extends OpenCall {
         isInFlight = false;
         if (outcome instanceof Outcome.Unknown) {
             isInDoubt = true;
+            // Together, such writes would run again and again, and only two would be answered each time.
+            needsOwnRequest |= outcome.equals(RemoteReply.LEFT_OUT);
             noteFailure(outcome);
             return Next.ATTEMPT_AT_ONCE;
         }

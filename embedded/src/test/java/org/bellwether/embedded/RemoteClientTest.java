@@ -14,7 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.Outcome;
@@ -119,6 +123,18 @@ class RemoteClientTest extends KeyValueClientContract {
             }
             assertTrue(waiting.stream().noneMatch(CompletableFuture::isDone));
         }
+    }
+
+    @Test
+    void writesWhoseOutcomesDoNotFitIntoOneReplyAllGetThem() {
+        var key = Bytes.utf8("large-outcomes");
+        var value = Bytes.wrap(new byte[1_000_000]);
+        var timeout = Duration.ofMinutes(1);
+        client.write(new Command.Put(key, value), Ack.QUORUM, timeout).join().orThrow();
+        var put = new Command.Put(key, key, Condition.ABSENT);
+        for (var outcome : Stream.generate(() -> client.write(put, Ack.QUORUM, timeout)).limit(12)
+                .toList())
+            assertEquals(value.length(), outcome.join().valueBytes());
     }
 
     @Test
