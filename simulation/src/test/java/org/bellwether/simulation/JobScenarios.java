@@ -48,6 +48,10 @@ final class JobScenarios {
                     Scenario.of("removal of a silent node", JobScenarios::removeFrozenNode),
                     Scenario.of("stop after a silent failure", JobScenarios::stopAfterFreeze))
             .map(scenario -> scenario.withNodes(5).withClients(ClientKind.JOBS)).toList();
+    /// A worker's second node freezes while the leader runs for only a fifth of the time.
+    static final Scenario LEADER_STARVES = Scenario
+            .of("silent failure under a starved leader", JobScenarios::starveAfterFreeze)
+            .withClients(ClientKind.JOBS);
     /// A node with busy workers leaves a healthy cluster.
     static final List<Scenario> PLANNED_REMOVALS = Stream
             .of(Scenario.of("removal of a follower", cluster -> leave(cluster, cluster::after)),
@@ -132,6 +136,15 @@ final class JobScenarios {
         host.onLoop(node -> node.awaitWritesAnswered(Duration.ofSeconds(3),
                 () -> cluster.world.after(World.MILLI, host::stopGracefully)));
         cluster.pass(3 * World.SECOND);
+    }
+
+    private static void starveAfterFreeze(ScriptedCluster cluster) {
+        freezeSecondNode(cluster);
+        var leader = cluster.node(cluster.awaitLeader());
+        for (int i = 0; i < 20; i++) {
+            leader.stopFor(120 * World.MILLI);
+            cluster.pass(150 * World.MILLI);
+        }
     }
 
     /// Returns the node of the worker that has dropped its job.

@@ -77,6 +77,11 @@ class PlantedBugsTest {
     }
 
     @Test
+    void silentFailureUnderAStarvedLeaderLosesNoJob() {
+        ScenarioRuns.assertRealCodePasses(JobScenarios.LEADER_STARVES);
+    }
+
+    @Test
     void departureFromAHealthyClusterRepeatsNoJob() {
         JobScenarios.PLANNED_REMOVALS.forEach(ScenarioRuns::assertRealCodePasses);
     }

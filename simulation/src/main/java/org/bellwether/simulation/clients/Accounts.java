@@ -126,11 +126,13 @@ public final class Accounts {
     }
 
     /// A refusal is allowed while the cluster does not support the command yet, or if there is no
-    /// space.
-    private static boolean mayRefuse(Refusal why) {
+    /// space. A sole voter has no source for a repair, so it refuses the keys of a bad block.
+    private boolean mayRefuse(Refusal why) {
         return switch (why) {
+            case Refusal.Rejected(var error) -> error.contains("is corrupt")
+                    && world.counts().get(FaultCounts.Kind.BAD_BLOCKS) > 0;
             case Refusal.Conflict _, Refusal.StorageFull _, Refusal.ConditionFailed _ -> true;
-            case Refusal.OverLimit _, Refusal.Malformed _, Refusal.Arithmetic _, Refusal.Rejected _, Refusal.Lost _, Refusal.Forgotten _, Refusal.Compacted _, Refusal.NotYet _, Refusal.NoLease _, Refusal.NoFeed _, Refusal.Forbidden _ ->
+            case Refusal.OverLimit _, Refusal.Malformed _, Refusal.Arithmetic _, Refusal.Lost _, Refusal.Forgotten _, Refusal.Compacted _, Refusal.NotYet _, Refusal.NoLease _, Refusal.NoFeed _, Refusal.Forbidden _ ->
                 false;
         };
     }

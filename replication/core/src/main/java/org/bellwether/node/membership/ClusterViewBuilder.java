@@ -78,13 +78,13 @@ final class ClusterViewBuilder {
     /// @param elapsedMillis see [StatusBroadcast]
     StatusBroadcast collect(Raft raft, long applied, @Nullable MajorityChecksum checksum,
             long elapsedMillis, long nowNanos) {
-        var collected = collect(raft, applied, checksum, elapsedMillis);
+        var collected = statusOf(raft, applied, checksum, elapsedMillis, nowNanos);
         onBroadcast(collected, nowNanos);
         return collected;
     }
 
-    private StatusBroadcast collect(Raft raft, long applied, @Nullable MajorityChecksum checksum,
-            long elapsedMillis) {
+    private StatusBroadcast statusOf(Raft raft, long applied, @Nullable MajorityChecksum checksum,
+            long elapsedMillis, long nowNanos) {
         var nodes = new ArrayList<NodeStatus>();
         for (var member : raft.membership().members()) {
             var report = raft.report(member.id());
@@ -92,7 +92,9 @@ final class ClusterViewBuilder {
                 nodes.add(new NodeStatus(self, applied, 0, null));
             } else if (report != null) {
                 nodes.add(new NodeStatus(member.id(), report.appliedIndex(),
-                        report.heardEver() ? report.silentTicks() * tick.toMillis() : -1,
+                        report.heardEver()
+                                ? silentMillis(member.id(), report.silentTicks(), nowNanos)
+                                : -1,
                         catchUpMonitor.catchUpOf(member.id())));
             }
         }
@@ -100,11 +102,17 @@ final class ClusterViewBuilder {
                 elapsedMillis);
     }
 
+    /// A leader that lacks CPU time skips ticks, so they alone would hide a node that hangs.
+    private long silentMillis(NodeId peer, long silentTicks, long nowNanos) {
+        return Math.max(silentTicks * tick.toMillis(),
+                (nowNanos - heardNanos.getOrDefault(peer, nowNanos)) / 1_000_000);
+    }
+
     /// @param undecided     whether the voters' tables differ, and no majority agrees
     /// @param caughtUpNanos when this node was last known to have caught up with a leader; null if never
     ClusterView view(Raft raft, long applied, boolean undecided, @Nullable Long caughtUpNanos,
             long nowNanos) {
-        var latest = raft.leads() ? collect(raft, applied, null, 0) : status;
+        var latest = raft.leads() ? statusOf(raft, applied, null, 0, nowNanos) : status;
         long ageMillis = raft.leads() || latest == null ? 0 : (nowNanos - statusNanos) / 1_000_000;
         long commit = Math.max(raft.commitIndex(), latest == null ? 0 : latest.commitIndex());
         boolean isStatusSettled = statusTerm == raft.term() && ageMillis < ANSWER_MAX.toMillis() / 2
