@@ -39,6 +39,7 @@ public final class FailureWatch {
     private final Set<NodeId> gone = new TreeSet<>();
     private final Set<NodeId> linked = new TreeSet<>();
     private long nowNanos;
+    private long stampNanos;
 
     private long calmFromNanos;
     /// The start of this process counts as a stop.
@@ -50,13 +51,20 @@ public final class FailureWatch {
     private long readyNanos;
 
     FailureWatch(NodeContext context) {
-
         this.context = context;
     }
 
     /// Returns a time that leaves out the stalls of this process, in which it has read no socket.
     long nowNanos() {
         return nowNanos;
+    }
+
+    /// Like [#nowNanos], with the time since the last tick: the next one would otherwise add a
+    /// pause to the age of an event that has followed it.
+    long stampNanos(long loopNanos) {
+        long gap = context.pauses().sinceTickNanos(loopNanos);
+        stampNanos = Math.max(stampNanos, nowNanos + (gap < SILENCE_NANOS ? gap : 0));
+        return stampNanos;
     }
 
     /// Whether there was a failure after this time, or shortly before.

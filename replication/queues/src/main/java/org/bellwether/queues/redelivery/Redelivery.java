@@ -47,6 +47,8 @@ public final class Redelivery implements PopTracker {
     /// Before the quorum ends, a worker has this long to record its last job.
     private static final long LAST_CONFIRM_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long DOUBT_NANOS = Duration.ofSeconds(30).toNanos();
+    /// Heartbeats are rare on a node that lacks CPU time, but its pops fall due on time.
+    private static final long OBSERVE_NANOS_MAX = Duration.ofMillis(250).toNanos();
     /// Confirmations collect for this long, because they may need an entry of their own.
     private static final long BATCH_NANOS = Duration.ofMillis(20).toNanos();
     private static final long WARNING_NANOS = Duration.ofMinutes(1).toNanos();
@@ -77,6 +79,7 @@ public final class Redelivery implements PopTracker {
     private KeptTotals kept = KeptTotals.NONE;
     private long keptBytesMax = NodeLimits.KEPT_BYTES_MAX;
     private int batchesInFlight;
+    private long observedNanos;
     private long lastBatchNanos;
     /// Due confirmations leave with the next pop, whose entry they share, or else at the next tick.
     private boolean areConfirmationsDue;
@@ -226,14 +229,14 @@ public final class Redelivery implements PopTracker {
     }
 
     void sending(PopDelivery pop) {
-        pop.sentNanos = failures.nowNanos();
+        pop.sentNanos = failures.stampNanos(loopNanos());
         pop.recipient.replies.add(pop);
         watches.add(pop.recipient.replies);
     }
 
     void sent(PopDelivery pop) {
         pop.moveTo(State.SENT);
-        pop.sentNanos = failures.nowNanos();
+        pop.sentNanos = failures.stampNanos(loopNanos());
         sent.add(pop);
         pop.recipient.sent.add(pop);
     }
@@ -399,6 +402,7 @@ public final class Redelivery implements PopTracker {
         failures.probeRemoved(this::answersPings);
         kept = parts.machine().catalog().kept();
         long now = failures.nowNanos();
+        if (now - observedNanos >= OBSERVE_NANOS_MAX) observeMembers();
         if (!stops.endsQuorum()) lastTimelyNumber = lastNumber;
         stops.onTick(raft, this::hasTimelyUnconfirmed);
         boolean isDeparting = isStopping || isLeaving;
@@ -439,6 +443,11 @@ public final class Redelivery implements PopTracker {
         reports.publishIfDue();
         lateReturns.forgetOldest();
         records.send(failures.hasStopAround(failures.nowNanos()));
+        observeMembers();
+    }
+
+    private void observeMembers() {
+        observedNanos = failures.nowNanos();
         if (queues.isOff() && known.isEmpty()) {
             failures.forgetMembers();
         } else {
