@@ -1,5 +1,7 @@
 package org.bellwether.api;
 
+import java.util.Locale;
+
 /// A request was not applied, or it is unknown whether it was. [#outcome] says which.
 public final class OutcomeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -57,7 +59,8 @@ public final class OutcomeException extends RuntimeException {
             case Refusal.NotYet(var newest) -> "the newest revision is " + newest;
             case Refusal.NoLease _ -> "the lease has expired, was revoked, or never existed";
             case Refusal.NoFeed(var name) -> "there is no feed '" + name + "'";
-            case Refusal.Arithmetic(var fault) -> "the value cannot be incremented: " + fault;
+            case Refusal.Arithmetic(var fault) -> "the value cannot be incremented: "
+                    + fault.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         };
     }
 }

@@ -1,5 +1,6 @@
 package org.bellwether.api;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Converts between text and bytes without loss. The JDK replaces malformed parts, so two keys
@@ -9,6 +10,7 @@ final class StrictUtf8 {
 
     /// @throws IllegalArgumentException if the text has an unpaired surrogate
     static Bytes encode(String text) {
+        Objects.requireNonNull(text, "a key or a value is null");
         for (int at = 0; at < text.length();) {
             int point = text.codePointAt(at);
             if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {

@@ -164,7 +164,7 @@ final class NodeLine implements AutoCloseable {
             return new NodeFailure(Kind.UNAVAILABLE, node, "cannot be reached");
         return new NodeFailure(Kind.NO_REPLY, node, broken instanceof HttpTimeoutException
                 ? "did not answer in time"
-                : "gave no HTTP reply (" + broken.getMessage() + ")");
+                : "gave no HTTP reply (" + broken.getMessage() + "); is that its HTTP port?");
     }
 
     /// A handshake also fails if the node ends meanwhile, or a proxy has no node for the connection.

@@ -35,9 +35,12 @@ public final class ListedHistory {
         var part = timeout.dividedBy(4);
         Runnable goOn = () -> list.accept(Collections
                 .max(List.of(part, timeout.minusNanos(System.nanoTime() - beganNanos))));
+        // Later pages need the history. Only a read that can do without the leader gives up early.
+        var wait = consistency.equals(Consistency.LINEARIZABLE)
+                ? timeout.dividedBy(2)
+                : Collections.min(List.of(part, WAIT_MAX));
         // A node that has just started knows neither the leader nor the settings.
-        store.awaitCaughtUp(consistency, part,
-                _ -> begin(store, ranges, Collections.min(List.of(part, WAIT_MAX)), goOn));
+        store.awaitCaughtUp(consistency, part, _ -> begin(store, ranges, wait, goOn));
     }
 
     private static void begin(KeyValueStore store, List<KeyRange> ranges, Duration wait,

@@ -38,7 +38,7 @@ record ClientLines(List<String> http, List<Address> resp, List<String> etcd) {
             http://<first http node>/ui
 
             # Java (bellwether-client)
-            var store = Bellwether.connect(<java http nodes>);
+            var client = Bellwether.connect(<java http nodes>);
             """;
 
     private static final String OPEN_ETCD = """
@@ -87,7 +87,7 @@ record ClientLines(List<String> http, List<Address> resp, List<String> etcd) {
             https://<first http node>/ui
 
             # Java (bellwether-client)
-            var store = Bellwether.builder(<java http nodes>).ca(Path.of(<ca text>)).user("<user>", System.getenv("BELLWETHER_PASSWORD")).connect();
+            var client = Bellwether.builder(<java http nodes>).ca(Path.of(<ca text>)).user("<user>", System.getenv("BELLWETHER_PASSWORD")).connect();
             """;
 
     private static final String SECURE_ETCD = """
