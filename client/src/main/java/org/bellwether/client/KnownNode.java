@@ -7,7 +7,7 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.fields.NodeState;
 import org.jspecify.annotations.Nullable;
 
-/// What the client knows of the node at one address. The lock of [KnownNodes] guards it.
+/// The known state of the node at one address. The lock of [KnownNodes] guards it.
 final class KnownNode {
     /// A probe without an answer makes a node late after this time, and four round trips.
     private static final long PATIENCE_NANOS = Duration.ofMillis(500).toNanos();

@@ -171,7 +171,7 @@ final class KnownNodes {
         return due;
     }
 
-    // What the nodes say.
+    // Replies and failures.
 
     synchronized void onProbed(KnownNode node, URI uri, NodeState state, long nowNanos) {
         node.onProbed(uri, state, nowNanos);

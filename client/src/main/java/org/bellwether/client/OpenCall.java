@@ -31,7 +31,7 @@ abstract sealed class OpenCall permits OpenRead, OpenWrite {
     private final ReadFloor floor;
     private boolean isAnswered;
 
-    /// What follows an attempt.
+    /// The step after an attempt.
     enum Next {
         /// The application has its outcome.
         NOTHING, ATTEMPT_AT_ONCE, ATTEMPT_AFTER_PAUSE

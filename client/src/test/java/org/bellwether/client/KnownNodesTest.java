@@ -34,7 +34,7 @@ class KnownNodesTest {
     private KnownNodes nodes = connect("", "a");
     private long now;
 
-    /// What a node answers to a probe.
+    /// A node's answers to probes.
     private static final class FakeNode {
         ClusterId cluster = CLUSTER;
         boolean leads;

@@ -5,7 +5,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Revision;
 
-/// What a node tells the Java client about itself, in each reply.
+/// A node's own state, which each reply to the Java client carries.
 ///
 /// @param staleMillis   the node has every write that was acknowledged longer ago; [#NOT_READY] if
 ///                      clients should use another node

@@ -8,7 +8,7 @@ import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.rows.RowKeys;
 import org.jspecify.annotations.Nullable;
 
-/// What the tables keep for the slot of a [NumberedWrite]. The row has the form of a
+/// The stored state of the slot of a [NumberedWrite]. The row has the form of a
 /// [FirstOutcome], whose mark is the number of the write.
 final class SlotRow {
     private final NumberedWrite write;
